@@ -13,7 +13,14 @@ export class MemberError extends Error {
     | 'OTHER_CLUSTER'
     | 'SLOW_LINK'
     | 'SAVE_FAILED'
-    | 'STORE_FAILED';
+    | 'STORE_FAILED'
+    | 'NOT_READY'
+    | 'DATA_KEPT'
+    | 'DATA_CONFLICT'
+    | 'NO_OWNER'
+    | 'NO_HANDLER'
+    | 'HANDLER_FAILED'
+    | 'OUTCOME_UNKNOWN';
 
   constructor(code: MemberError['code'], message: string, cause?: unknown) {
     super(

@@ -1,21 +1,22 @@
 // Messages and the saved state as bytes. Both are JSON, and are checked field by field when they are read. Unknown fields are dropped.
 
 import { crc16, SlotSet } from '@slotmesh/crc16-slots';
+import type { TransferMessage } from './data/transfers.ts';
+import type { PostMessage } from './messaging/post.ts';
 import type { Ballot, Message, Proposal, SavedState } from './roster/messages.ts';
 import type { Entry, Move, Peer, Profile, Roster } from './roster/roster.ts';
-import type { TransferMessage } from './transfers.ts';
 
-/** Anything that one member sends to another, apart from gossip and published messages. */
-export type Packet = Message | TransferMessage;
+/** Anything that one member sends to another, apart from gossip. */
+export type Packet = Message | TransferMessage | PostMessage;
 
 const FILE_FORMAT = 1;
 const LINE_END = 10;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** One line of JSON. The bytes of a piece follow it. */
+/** One line of JSON. The bytes of a piece or a batch follow it. */
 export function encodePacket(packet: Packet): Uint8Array {
-  if (packet.kind !== 'piece') return encoder.encode(`${JSON.stringify(packet)}\n`);
+  if (!('bytes' in packet)) return encoder.encode(`${JSON.stringify(packet)}\n`);
   const { bytes, ...fields } = packet;
   const line = encoder.encode(`${JSON.stringify(fields)}\n`);
   const whole = new Uint8Array(line.length + bytes.length);
@@ -32,7 +33,8 @@ export function decodePacket(bytes: Uint8Array): Packet | null {
     const read = PACKETS.get(json.kind);
     if (read === undefined) return null;
     const packet = Object.assign(read(json), { kind: json.kind });
-    return (json.kind === 'piece' ? { ...packet, bytes: bytes.subarray(end) } : packet) as Packet;
+    const hasBytes = json.kind === 'piece' || json.kind === 'batch';
+    return (hasBytes ? { ...packet, bytes: bytes.subarray(end) } : packet) as Packet;
   } catch {
     return null;
   }
@@ -50,7 +52,7 @@ export function decodeState(bytes: Uint8Array): SavedState {
   const { format, checksum, state } = JSON.parse(decoder.decode(bytes));
   if (format !== FILE_FORMAT) throw new Error(`its format is ${format}, not ${FILE_FORMAT}`);
   if (checksum !== checksumOf(JSON.stringify(state))) throw new Error('its checksum is wrong');
-  return object<SavedState>({ id, run: count, roster: nullable(roster), ...voteFields })(state);
+  return savedState(state);
 }
 
 function checksumOf(json: string): number {
@@ -81,6 +83,11 @@ function list<T>(read: Reader<T>): Reader<T[]> {
 
 function nullable<T>(read: Reader<T>): Reader<T | null> {
   return (json) => (json === null ? null : read(json));
+}
+
+/** For a field that release f5cd44a6 does not write. */
+function optional<T>(read: Reader<T>, absent: T): Reader<T> {
+  return (json) => (json === undefined ? absent : read(json));
 }
 
 const array = checked<unknown[]>('a list', Array.isArray);
@@ -117,19 +124,29 @@ const voteFields = {
   promised: nullable(ballot),
   accepted: nullable(object<Proposal>({ ballot, roster })),
 };
-const head = { cluster: text, version: count };
+const savedState = object<SavedState>({
+  id,
+  run: count,
+  name: optional(text, ''),
+  roster: nullable(roster),
+  strays: optional(slots, SlotSet.EMPTY),
+  ...voteFields,
+});
+const head = { cluster: text, version: count, name: optional<string | null>(text, null) };
+const sessions = { from: count, to: count };
 
 const READERS: {
   [K in Packet['kind']]: Reader<Omit<Extract<Packet, { kind: K }>, 'kind' | 'bytes'>>;
 } = {
-  hello: object({ ...head, seeds: texts, hasAll: flag }),
+  hello: object({ ...head, seeds: texts, hasAll: flag, expect: optional(count, 1) }),
   behind: object(head),
-  roster: object({ ...head, roster }),
+  roster: object({ ...head, roster, isToSeed: optional(flag, false) }),
   status: object({
     ...head,
     profile: object<Profile>(profileFields),
     sentMs: count,
     isConnected: flag,
+    isStarting: optional(flag, false),
     isLeaving: flag,
     sent: texts,
     abandoned: texts,
@@ -142,5 +159,7 @@ const READERS: {
   offer: object({ move: text }),
   want: object({ move: text, index: nullable(count) }),
   piece: object({ move: text }),
+  batch: object({ ...sessions, index: count, attempt: count }),
+  receipt: object({ ...sessions, next: count, missed: count }),
 };
 const PACKETS = new Map<string, Reader<object>>(Object.entries(READERS));

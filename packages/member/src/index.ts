@@ -6,7 +6,8 @@
  * | `owns`, `epochOf`, `slots` | what this member owns at this instant, under a lease; the epoch is a fencing token |
  * | `members`, `ownerOf` | the cluster, as this member last learned it |
  * | `publish` | sends a message to all members, or to one |
- * | `ready`, `leave`, `close` | wait for the join; hand everything over and stop; stop at once |
+ * | `request` | asks the owner of a key, which answers with its option `onRequest` |
+ * | `ready`, `leave`, `close` | wait until an older member may stop; hand everything over and stop; stop at once |
  * | events | `join`, `suspect`, `alive`, `fail`, `leave`, `slots`, `message`, `warning` |
  *
  * @packageDocumentation
@@ -14,8 +15,9 @@
 
 export { keySlot } from '@slotmesh/crc16-slots';
 export type { SlotStore } from '@slotmesh/migration';
+export type { Merge } from './data/offers.ts';
 export { MemberError } from './errors.ts';
 export { joinCluster } from './node/join.ts';
 export type { Member, MemberEvents } from './node/member.ts';
-export type { MemberOptions } from './options.ts';
+export type { MemberOptions, MemberRequest } from './options.ts';
 export type { MemberInfo, SlotsChange } from './view.ts';

@@ -1,31 +1,37 @@
-// A whole member on any host. It joins the links, the agreement and the transfers. Inputs are collected, and `#settle` lists what
+// A whole member on any host. It joins the links, the agreement, the letters and the store. Inputs are collected, and `#settle` lists what
 // happens to them at the end of a turn.
 
-import { SlotSet } from '@slotmesh/crc16-slots';
+import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
 import type { SlotStore } from '@slotmesh/migration';
+import { Custody } from './data/custody.ts';
+import type { Merge } from './data/offers.ts';
+import { Departure } from './departure.ts';
 import { MemberError } from './errors.ts';
 import { encodeState, type Packet } from './formats.ts';
 import type { MemberHost } from './host.ts';
 import { Mesh } from './mesh.ts';
+import { type Letter, LetterKind } from './messaging/letter.ts';
+import { type Contact, Post } from './messaging/post.ts';
+import { type Question, Requests } from './messaging/requests.ts';
+import { type Handler, Responder } from './messaging/responder.ts';
 import { Agreement } from './roster/agreement.ts';
-import type { SavedState } from './roster/messages.ts';
+import type { FoundingRules } from './roster/founding.ts';
+import type { Message, SavedState } from './roster/messages.ts';
 import {
   type Address,
   type Entry,
-  entryOf,
+  formatAddress,
   type Profile,
   peersOf,
-  sessionOf,
+  type Roster,
+  tickMsOf,
 } from './roster/roster.ts';
-import { Transfers } from './transfers.ts';
+import { areSeatsSettled } from './roster/seats.ts';
 import { type MemberEvent, View } from './view.ts';
-import { findTrouble, Warnings } from './warnings.ts';
+import { findJoinTrouble, findTrouble, otherCluster, Warnings } from './warnings.ts';
 
-const TICK_MS_MAX = 100;
 const SAVE_RETRY_MS = 500;
-/** Node timeouts without progress after which leaving fails. A failed copy has been tried again by then. */
-const LEAVE_TIMEOUTS = 5;
 
 export interface MemberCoreParts {
   readonly host: MemberHost;
@@ -33,10 +39,14 @@ export interface MemberCoreParts {
   /** It is on the disk, with the number of this run. */
   readonly saved: SavedState;
   readonly seeds: readonly Address[];
+  readonly rules: FoundingRules;
   readonly store: SlotStore | undefined;
+  readonly merge: Merge | undefined;
+  /** Answers requests. */
+  readonly handler: Handler | undefined;
   /** It may call the member's methods, and must not throw. */
   readonly emit: (event: MemberEvent) => void;
-  /** Called once: the member holds its first lease, and has a link to each other member that is not suspect. */
+  /** Called once: the member holds a lease from all voters, the seats are settled, and it has a link to each other member that is not suspect. */
   readonly ready: () => void;
   /** Called once, when the links are closed and no save is in flight; with an error if leaving has failed. */
   readonly closed: (error: MemberError | null) => void;
@@ -45,57 +55,77 @@ export interface MemberCoreParts {
 export class MemberCore {
   readonly mesh: Mesh;
   readonly agreement: Agreement;
+  readonly post: Post;
   readonly view: View = new View();
   readonly #parts: MemberCoreParts;
-  readonly #transfers: Transfers;
+  readonly #requests: Requests;
+  readonly #responder: Responder;
+  readonly #custody: Custody;
   readonly #warnings = new Warnings((value) => this.#notify({ kind: 'warning', value }));
   /** Unix time at the start of the monotonic clock. */
   readonly #originMs: Millis;
   readonly #inbox: [from: string, packet: Packet][] = [];
   #timer: { cancel(): void };
+  #tickedMs: Millis;
   #isScheduled = false;
+  /** A tick or a new roster may have changed what becomes of the open requests. */
+  #isReviewDue = false;
   #isSaving = false;
   #saveDueMs: Millis = 0;
   /** The latest entry of this process; undefined until its first admission. */
   #lastEntry: Entry | undefined;
   #isReady = false;
-  #leavingSinceMs: Millis | null = null;
+  #departure: Departure | null = null;
   #end: { readonly error: MemberError | null; isReported: boolean } | null = null;
 
   constructor(parts: MemberCoreParts) {
-    const { host, self, saved, seeds, store } = parts;
+    const { host, self, saved, seeds, rules, store, merge } = parts;
+    const nowMs = (): Millis => this.#nowMs();
+    const send = (to: string, packet: Packet): void => this.#send(to, packet);
     this.#parts = parts;
     this.#originMs = host.time.wallMs() - host.time.monotonicMs();
     const mesh = new Mesh({
-      ...{ host, self, seeds },
-      nowMs: () => this.#nowMs(),
+      ...{ host, self, seeds, nowMs },
       received: (from, packet) => this.#enqueue(from, packet),
-      delivered: (from, channel, data) => this.#deliver(from, channel, data),
-      overflowed: () =>
-        this.#warn(
-          'SLOW_LINK',
-          'A member does not read fast enough, so messages to it were dropped.',
-        ),
+      delivered: (from, channel, data) => this.#deliverPlain(from, channel, data),
+      overflowed: () => this.#warnOfSlowLink('A member'),
+      drained: () => this.#schedule(),
     });
-    const transfers = new Transfers({
-      ...{ self, store },
-      send: (to, message) => mesh.send(to, message),
-      storeFailed: (error) => this.#warn('STORE_FAILED', 'The store has failed', error),
+    const post = new Post(self, {
+      send,
+      stateOf: (id) => mesh.stateOf(id),
+      isSuspect: (id) => mesh.isSuspect(id),
+      unsentBytes: (id) => mesh.unsentBytes(id),
+      publishPlain: (to, channel, data) => mesh.publishPlain(to, channel, data),
     });
     this.mesh = mesh;
-    this.#transfers = transfers;
+    this.post = post;
+    this.#requests = new Requests(post, (slot) => this.view.ownerOf(slot));
+    this.#responder = new Responder({
+      post,
+      epochOf: (slot) => (this.#takesRequests(slot) ? this.view.epochOf(slot) : undefined),
+      finished: () => this.#schedule(),
+    });
+    this.#custody = new Custody({
+      ...{ self, saved, store, merge, send, nowMs, requests: this.#requests },
+      isBusy: (slots) => this.#responder.isBusy(slots),
+      warn: (code, message, cause) => this.#warn(code, message, cause),
+    });
+    const { transfers } = this.#custody;
     this.agreement = new Agreement({
-      ...{ self, saved, random: host.random, nowMs: this.#nowMs() },
+      ...{ self, saved, rules, random: host.random, nowMs: nowMs() },
       facts: {
-        seeds: () => ({ seeds: mesh.seeds.ids, hasAll: mesh.seeds.unanswered.length === 0 }),
+        seeds: () => mesh.seeds.answers,
         reachable: () => mesh.reachable(),
         wishes: () => ({
-          isLeaving: this.#leavingSinceMs !== null,
+          isStarting: !this.#isReady && this.#departure === null,
+          isLeaving: this.#departure?.asksForRemoval ?? false,
           sent: transfers.movesThatAre('sent'),
           abandoned: transfers.movesThatAre('abandoned'),
         }),
       },
     });
+    this.#tickedMs = nowMs();
     this.#timer = host.time.after(0, this.#tick);
   }
 
@@ -104,17 +134,31 @@ export class MemberCore {
     return this.agreement.lease.isOpen(this.#nowMs()) ? this.view.slots : SlotSet.EMPTY;
   }
 
-  /** To all members, or to the one with the id `to`. */
+  /** To all members, or to the one with the id `to`. {@link post} tells when there is room for more. */
   publish(channel: Uint8Array, data: Uint8Array, to?: string): void {
-    const self = this.#parts.self.id;
-    const ids = this.view.members.map(({ id }) => id).filter((id) => id === (to ?? id));
-    this.mesh.publish(ids, channel, data);
-    if (ids.includes(self)) this.#deliver(self, channel, data);
+    for (const { address } of this.post.publish(channel, data, to)) this.#warnOfSlowLink(address);
+  }
+
+  /** Throws `CLOSED`. */
+  request(key: Uint8Array, data: Uint8Array, timeoutMs: number, done: Question['done']): void {
+    if (this.#end !== null || this.#departure?.isFinishing)
+      throw new MemberError('CLOSED', 'This member is closed');
+    const [slot, deadlineMs] = [keySlot(key), this.#nowMs() + timeoutMs];
+    this.#requests.ask({ kind: LetterKind.request, slot, name: key, data, deadlineMs, done });
+    if (this.post.arrivals.length > 0) this.#schedule();
   }
 
   /** Gives the slots and the vote away, then closes. */
   leave(): void {
-    this.#leavingSinceMs ??= this.#nowMs();
+    const { agreement, post } = this;
+    this.#departure ??= new Departure(
+      {
+        ...{ self: this.#parts.self, agreement, post, custody: this.#custody },
+        ...{ requests: this.#requests, responder: this.#responder },
+        close: (error) => this.close(error),
+      },
+      this.#nowMs(),
+    );
     this.#schedule();
   }
 
@@ -131,68 +175,103 @@ export class MemberCore {
       return;
     }
     for (const [from, packet] of this.#inbox.splice(0)) this.#receive(from, packet);
+    this.#custody.transfers.freeze(this.#nowMs());
     this.#show();
-    this.#transfers.settle(this.#nowMs());
-    for (const [to, message] of this.agreement.settle(this.#nowMs())) {
-      if (to === this.#parts.self.id) this.#enqueue(to, message);
-      else this.mesh.send(to, message);
-    }
+    for (const [from, letter] of this.post.arrivals.splice(0)) this.#open(from, letter);
+    if (this.#isReviewDue) this.#requests.review(this.#nowMs());
+    this.#isReviewDue = false;
+    this.#custody.settle(this.#nowMs());
+    for (const [to, message] of this.agreement.settle(this.#nowMs())) this.#send(to, message);
+    this.post.settle();
     this.#save();
-    if (!this.#isReady) this.#checkReady();
-    if (this.#leavingSinceMs !== null) this.#checkLeft(this.#leavingSinceMs);
+    if (!this.#isReady && this.#whyUnready() === null) {
+      this.#isReady = true;
+      this.#parts.ready();
+    }
+    this.#departure?.settle(this.#nowMs(), this.#lastEntry);
   }
 
   readonly #tick = (): void => {
     const { host, self } = this.#parts;
     const { agreement, mesh } = this;
-    const { roster } = agreement;
+    const { roster, founding } = agreement;
     const nowMs = this.#nowMs();
-    const isConnected = agreement.lease.isConnected(nowMs);
-    this.#timer = host.time.after(Math.min(TICK_MS_MAX, self.timeoutMs / 10), this.#tick);
-    mesh.tick(roster === null ? [] : peersOf(roster), isConnected);
-    agreement.tick(nowMs);
+    const tickMs = tickMsOf(self.timeoutMs);
+    // A wait for other members does not count the time in which this process could not hear them.
+    const ranMs = Math.min(nowMs - this.#tickedMs, 2 * tickMs);
+    this.#tickedMs = nowMs;
+    this.#timer = host.time.after(tickMs, this.#tick);
+    if (roster !== null) mesh.tick(peersOf(roster), 'member');
+    else mesh.tick([], founding.isImminent ? 'founding' : 'joining');
+    agreement.tick(nowMs, ranMs);
+    this.post.tick(ranMs);
     this.view.showSuspects((id) => mesh.isSuspect(id));
-    this.#warnings.noteState(
-      nowMs,
-      findTrouble(roster, isConnected, mesh.seeds.unanswered),
-      self.timeoutMs,
-    );
+    const trouble =
+      roster === null
+        ? findJoinTrouble(founding, mesh.seeds.unanswered)
+        : findTrouble(roster, agreement.lease.isConnected(nowMs), this.#whyUnready());
+    this.#warnings.noteState(nowMs, trouble, self.timeoutMs);
+    this.#isReviewDue = true;
     this.#schedule();
   };
 
   #receive(from: string, packet: Packet): void {
+    if ('version' in packet) this.#receiveMessage(from, packet);
+    else if ('move' in packet) this.#custody.transfers.receive(this.#nowMs(), from, packet);
+    else this.post.receive(from, packet);
+  }
+
+  #receiveMessage(from: string, message: Message): void {
     const { agreement } = this;
-    if (!('version' in packet)) this.#transfers.receive(this.#nowMs(), from, packet);
-    else if (agreement.isForeign(packet)) {
-      this.#warn(
-        'OTHER_CLUSTER',
-        `The process with the id ${from} belongs to another cluster. Clusters never merge.`,
-      );
-    } else {
-      const former = agreement.roster;
-      agreement.receive(this.#nowMs(), from, packet);
-      if (agreement.roster === former) return;
-      this.#transfers.follow(this.#nowMs(), agreement.roster);
-      // The next packet may open the lease of a new session, or write to the store.
-      this.#show();
-    }
+    const former = agreement.roster;
+    if (agreement.isForeign(message))
+      this.#warn(...otherCluster(this.mesh.addressOf(from), this.#parts.rules.name, message));
+    agreement.receive(this.#nowMs(), from, message);
+    if (agreement.roster === former) return;
+    this.#custody.follow(this.#nowMs(), agreement.roster as Roster);
+    this.#isReviewDue = true;
+    // The next packet may open the lease of a new session, or write to the store.
+    this.#show();
+  }
+
+  #open(from: Contact, letter: Letter): void {
+    const { kind, name: channel, data } = letter;
+    if (kind === LetterKind.message)
+      this.#parts.emit({ kind: 'message', from: from.info, channel, data });
+    else if (kind === LetterKind.request)
+      this.#responder.respond(from, letter, this.#parts.handler);
+    else if (kind === LetterKind.offer)
+      this.#responder.respond(from, letter, this.#custody.takeOffer);
+    else if (kind === LetterKind.reply) this.#requests.noteReply(from, letter);
+    else if (kind === LetterKind.bye) this.#requests.noteBye(from);
+  }
+
+  #takesRequests(slot: number): boolean {
+    if (this.#departure?.isFinishing || this.#custody.transfers.isDraining(slot)) return false;
+    return this.slots.has(slot);
   }
 
   #show(): void {
     const { roster, entry, lease } = this.agreement;
+    const { view } = this;
     this.#lastEntry = entry ?? this.#lastEntry;
     // A saved roster may be of any age.
-    if (roster !== null && this.#lastEntry !== undefined) this.view.showRoster(roster);
+    if (roster !== null && this.#lastEntry !== undefined) {
+      view.showRoster(roster);
+      this.post.follow(roster, view.members, this.#lastEntry);
+    }
     const mayOwn = entry !== undefined && this.#end === null && lease.isOpen(this.#nowMs());
-    this.view.showSlots(mayOwn ? entry.slots.difference(this.#transfers.frozen()) : SlotSet.EMPTY);
-    for (const event of this.view.events.splice(0)) this.#parts.emit(event);
+    view.showSlots(
+      mayOwn ? entry.slots.difference(this.#custody.transfers.frozen()) : SlotSet.EMPTY,
+    );
+    for (const event of view.events.splice(0)) this.#parts.emit(event);
   }
 
   #save(): void {
     const state = this.agreement.unsaved();
     if (state === null || this.#isSaving || this.#nowMs() < this.#saveDueMs) return;
     this.#isSaving = true;
-    this.#parts.host.save(encodeState(state), (error) => {
+    this.#parts.host.save(encodeState({ ...state, strays: this.#custody.strays }), (error) => {
       this.#isSaving = false;
       if (error === null) this.agreement.saved(state);
       else {
@@ -203,39 +282,28 @@ export class MemberCore {
     });
   }
 
-  #checkReady(): void {
-    if (!this.agreement.lease.isOpen(this.#nowMs())) return;
-    const linked = new Set(this.mesh.reachable()).add(this.#parts.self.id);
-    this.#isReady = this.view.members.every(({ id }) => linked.has(id) || this.mesh.isSuspect(id));
-    if (this.#isReady) this.#parts.ready();
-  }
-
-  #checkLeft(sinceMs: Millis): void {
-    const { id, timeoutMs } = this.#parts.self;
-    const { roster, lease } = this.agreement;
+  /** Null if this member is ready, or has been. */
+  #whyUnready(): string | null {
+    if (this.#isReady) return null;
+    const { agreement, mesh } = this;
+    const { roster, lease, founderCount } = agreement;
+    const self = this.#parts.self.id;
     const nowMs = this.#nowMs();
-    const fail = (reason: string): void =>
-      this.close(
-        new MemberError(
-          'LEAVE_FAILED',
-          `This member has closed without leaving, because ${reason}.`,
-        ),
-      );
-    const last = this.#lastEntry;
-    if (roster === null || !entryOf(roster, id)) {
-      if (last?.slots.count && !roster?.left.includes(sessionOf(last)))
-        fail('the others have declared it failed');
-      else this.close();
-    } else if (roster.members.every(({ isLeaving }) => isLeaving)) {
-      // The last members keep their slots and seats for the next start.
-      this.close();
-    } else if (nowMs - Math.max(sinceMs, this.#transfers.progressMs) > timeoutMs * LEAVE_TIMEOUTS) {
-      fail(lease.isConnected(nowMs) ? 'no other member took over' : 'too few voters answer');
-    }
+    if (roster === null || !lease.isOpen(nowMs)) return 'the voters have not admitted it';
+    if (roster.members.length < founderCount) return 'not all founders have joined';
+    const silent = lease.silentVoters(nowMs, roster);
+    if (silent.length > 0) return `it has no lease from ${silent.map(formatAddress).join(', ')}`;
+    const canMove = roster.voters.some(({ id }) => mesh.stateOf(id) !== 'plain');
+    if (!areSeatsSettled(roster, self, canMove)) return 'the votes have not moved';
+    const linked = new Set(mesh.reachable()).add(self);
+    const unlinked = this.view.members.find(({ id }) => !linked.has(id) && !mesh.isSuspect(id));
+    return unlinked === undefined ? null : `it has no link to ${unlinked.address}`;
   }
 
   #finishClosing(end: { readonly error: MemberError | null; isReported: boolean }): void {
     if (end.isReported) return;
+    this.#requests.close();
+    this.post.close();
     this.mesh.bus.close();
     this.#show();
     this.#save();
@@ -244,9 +312,18 @@ export class MemberCore {
     this.#parts.closed(end.error);
   }
 
-  #deliver(id: string, channel: Uint8Array, data: Uint8Array): void {
+  #deliverPlain(id: string, channel: Uint8Array, data: Uint8Array): void {
     const from = this.view.members.find((member) => member.id === id);
     if (from !== undefined) this.#notify({ kind: 'message', from, channel, data });
+  }
+
+  #send(to: string, packet: Packet): void {
+    if (to === this.#parts.self.id) this.#enqueue(to, packet);
+    else this.mesh.send(to, packet);
+  }
+
+  #warnOfSlowLink(member: string): void {
+    this.#warn('SLOW_LINK', `${member} does not read fast enough, so messages to it were dropped.`);
   }
 
   #warn(code: MemberError['code'], message: string, cause?: unknown): void {

@@ -1,5 +1,5 @@
 // A member's links: the gossip and the bus of a server, in which every node is a primary without slots. Gossip makes the handshakes,
-// proves and repairs the links, follows addresses, and carries published messages. Its table is not saved, but follows the roster.
+// proves and repairs the links, and follows addresses. Its table is not saved, but follows the roster.
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import {
@@ -22,10 +22,13 @@ import {
 } from '@slotmesh/topology';
 import { decodePacket, encodePacket, type Packet } from './formats.ts';
 import type { MemberConnection, MemberHost } from './host.ts';
-import type { Address, Peer, Profile } from './roster/roster.ts';
-import { Seeds } from './seeds.ts';
+import type { LinkState } from './messaging/post.ts';
+import { type Address, formatAddress, type Peer, type Profile } from './roster/roster.ts';
+import { Seeds, type Stage } from './seeds.ts';
 
 const MODULE_ID = new TextEncoder().encode('smmember');
+/** Every header has it in place of a replication offset, so it is known before the first packet. Release f5cd44a6 sends 0. */
+const PROTOCOL_REVISION = 1;
 /** A link with this much unsent output is closed and opened again. */
 const SEND_BUFFER_BYTES_MAX = 64 * 1024 * 1024;
 /** Inbound links of unknown senders. */
@@ -44,8 +47,11 @@ export interface MeshParts {
   readonly seeds: readonly Address[];
   readonly nowMs: () => Millis;
   readonly received: (from: string, packet: Packet) => void;
+  /** A message of a member without streams. */
   readonly delivered: (from: string, channel: Uint8Array, message: Uint8Array) => void;
   readonly overflowed: () => void;
+  /** A link has room again. */
+  readonly drained: () => void;
 }
 
 export class Mesh {
@@ -57,8 +63,11 @@ export class Mesh {
   /** Where outbound links lead, until their first answer. */
   readonly #dialled = new Map<LinkId, Address>();
   readonly #undialled = new Map<LinkId, NodeAddress>();
-  /** By row of the topology: when a packet or a published message last needed the links. */
+  /** By row of the topology: when a packet last needed the links. */
   readonly #usedMs = new Map<NodeIndex, Millis>();
+  /** By row of the topology: when a packet last arrived. */
+  readonly #heardMs = new Map<NodeIndex, Millis>();
+  #peers: readonly Peer[] = [];
   #meetDueMs: Millis = 0;
   /** A status is encoded once for all voters. */
   #encoded: { readonly packet: Packet; readonly payload: Uint8Array } | null = null;
@@ -66,12 +75,22 @@ export class Mesh {
   constructor(parts: MeshParts) {
     const { host, self, nowMs } = parts;
     this.#parts = parts;
-    this.seeds = new Seeds(parts.seeds);
+    this.seeds = new Seeds({
+      ...{ names: parts.seeds, self },
+      resolve: (name, done) => host.resolve(name, done),
+      isLinked: (id) => this.#isInTouch(id),
+      call: (address, count) => {
+        // Gossip makes one handshake for each address. Members do not use its client port, which tells the calls apart.
+        for (let i = 0; i < count; i++)
+          this.#gossip.meet(nowMs(), { ...onBus(address), port: i || address.port });
+      },
+    });
     const topology = new Topology({ id: self.id, address: onBus(self), createdMs: nowMs() });
     const announce = { ...gossipDefaults.announce, host: self.host };
     const options = { nodeTimeoutMs: self.timeoutMs, lease: false, blacklistTtlS: BAN_S, announce };
     this.#topology = topology;
-    this.#gossip = new Gossip({ topology, options, random: host.random, nowMs: nowMs() });
+    const facts = { keyCountInSlot: () => 0, replicationOffset: () => PROTOCOL_REVISION };
+    this.#gossip = new Gossip({ topology, options, facts, random: host.random, nowMs: nowMs() });
     this.bus = new ClusterBus({
       host,
       nowMs,
@@ -81,7 +100,7 @@ export class Mesh {
           return connection.unsentBytes;
         },
         push: (bytes) => connection.write(bytes),
-        flush: () => {},
+        flush: parts.drained,
         end: () => connection.end(),
       }),
       log: { verbose: () => {}, warning: parts.overflowed },
@@ -94,12 +113,14 @@ export class Mesh {
     });
   }
 
-  /** `peers` are those of the roster. `isConnected`: its voters answer, so it is current. */
-  tick(peers: readonly Peer[], isConnected: boolean): void {
+  /** `peers` are those of the roster. */
+  tick(peers: readonly Peer[], stage: Stage): void {
     const nowMs = this.#parts.nowMs();
     const effects: GossipEffect[] = [];
+    this.#peers = peers;
     this.#followRoster(nowMs, peers, effects);
-    if (nowMs >= this.#meetDueMs) this.#meet(nowMs, peers, isConnected);
+    this.seeds.tick(nowMs, stage);
+    if (nowMs >= this.#meetDueMs) this.#meetLostPeer(nowMs, peers);
     if (this.#topology.size > SMALL_CLUSTER_MAX) this.#spareIdleLinks(nowMs);
     this.#gossip.step(nowMs, { kind: 'tick' }, effects);
     this.#gossip.settle(nowMs, effects);
@@ -126,11 +147,33 @@ export class Mesh {
     return this.#parts.nowMs() - sinceMs > this.#parts.self.timeoutMs / 4;
   }
 
+  addressOf(id: string): string {
+    const node = this.#topology.find(id);
+    if (node === NO_NODE) return id;
+    const { host, busPort: port } = this.#topology.addressOf(node);
+    return formatAddress({ host, port });
+  }
+
+  /** A link that has waited for its first use is opened soon after this question. */
+  stateOf(id: string): LinkState {
+    if (id === this.#parts.self.id) return 'open';
+    const node = this.#topology.find(id);
+    if (node === NO_NODE) return 'closed';
+    this.#usedMs.set(node, this.#parts.nowMs());
+    if (!this.#gossip.reachesOwnKind(node)) return 'closed';
+    return this.#topology.offsetOf(node) === 0 ? 'plain' : 'open';
+  }
+
+  unsentBytes(id: string): number {
+    const node = this.#topology.find(id);
+    if (node === NO_NODE) return 0;
+    return this.bus.connectionOf(this.#topology.outboundLink(node))?.unsentBytes ?? 0;
+  }
+
   /** The packet is lost if no link is open. */
   send(to: string, packet: Packet): void {
+    if (this.stateOf(to) === 'closed') return;
     const node = this.#topology.find(to);
-    this.#usedMs.set(node, this.#parts.nowMs());
-    if (node === NO_NODE || !this.#gossip.reachesOwnKind(node)) return;
     const effects: GossipEffect[] = [];
     if (this.#encoded?.packet !== packet) this.#encoded = { packet, payload: encodePacket(packet) };
     const content = { moduleId: MODULE_ID, type: 0, payload: this.#encoded.payload };
@@ -138,9 +181,9 @@ export class Mesh {
     this.#carryOut(effects);
   }
 
-  publish(to: readonly string[], channel: Uint8Array, message: Uint8Array): void {
-    const nodes = new Set(to.map((id) => this.#topology.find(id)));
-    for (const node of nodes) this.#usedMs.set(node, this.#parts.nowMs());
+  /** For a member without streams. */
+  publishPlain(to: string, channel: Uint8Array, message: Uint8Array): void {
+    const node = this.#topology.find(to);
     const effects: GossipEffect[] = [];
     this.#gossip.step(
       this.#parts.nowMs(),
@@ -148,9 +191,7 @@ export class Mesh {
       effects,
     );
     const { links } = this.#gossip;
-    this.#carryOut(
-      effects.filter((one) => one.kind === 'send' && nodes.has(links.nodeOf(one.link))),
-    );
+    this.#carryOut(effects.filter((one) => one.kind === 'send' && links.nodeOf(one.link) === node));
   }
 
   #followRoster(nowMs: Millis, peers: readonly Peer[], effects: GossipEffect[]): void {
@@ -197,19 +238,13 @@ export class Mesh {
   }
 
   /** A MEET reaches a peer that has forgotten this process, and corrects the address of one that has moved. */
-  #meet(nowMs: Millis, peers: readonly Peer[], isConnected: boolean): void {
+  #meetLostPeer(nowMs: Millis, peers: readonly Peer[]): void {
     const { host, self } = this.#parts;
-    const meet = (address: Address, id: string | null): void => {
-      if (address.host === self.host && address.port === self.port)
-        this.seeds.noteAnswer(address, self.id);
-      else if (id === null || !this.#isLinked(id))
-        this.#gossip.meet(this.#parts.nowMs(), onBus(address));
-    };
-    this.#meetDueMs =
-      nowMs + (peers.length === 0 ? MEET_REPEAT_MS : Math.max(MEET_REPEAT_MS, self.timeoutMs / 2));
-    if (!isConnected) this.seeds.resolve(host, meet);
+    this.#meetDueMs = nowMs + Math.max(MEET_REPEAT_MS, self.timeoutMs / 2);
     const lost = peers.filter(({ id }) => id !== self.id && !this.#isLinked(id));
-    if (lost.length > 0) meet(lost[host.random.below(lost.length)], null);
+    if (lost.length === 0) return;
+    const peer = lost[host.random.below(lost.length)];
+    if (formatAddress(peer) !== formatAddress(self)) this.#gossip.meet(nowMs, onBus(peer));
   }
 
   /** Whether a peer knows this process. Another MEET would only add to its load. */
@@ -220,6 +255,19 @@ export class Mesh {
       this.#topology.inboundLink(node) !== NO_LINK &&
       !this.#topology.isPfail(node)
     );
+  }
+
+  /**
+   * The link of a process that has lost its power stays open, and its next run answers PINGs without knowing this one. A peer learns
+   * of this one from the roster. Any other process that knows it keeps sending packets.
+   */
+  #isInTouch(id: string): boolean {
+    if (!this.#isLinked(id) || this.isSuspect(id)) return false;
+    if (this.#peers.some((peer) => peer.id === id)) return true;
+    const node = this.#topology.find(id);
+    const linkedMs = this.#gossip.links.createdMs(this.#topology.inboundLink(node));
+    const silentMs = this.#parts.nowMs() - Math.max(linkedMs, this.#heardMs.get(node) ?? 0);
+    return silentMs <= this.#parts.self.timeoutMs;
   }
 
   #input(input: GossipInput): void {
@@ -235,7 +283,8 @@ export class Mesh {
     const dialled = this.#dialled.get(link);
     if (dialled !== undefined && message.kind === 'pong') {
       this.#dialled.delete(link);
-      this.seeds.noteAnswer(dialled, sender);
+      const { host, busPort: port } = message.header;
+      this.seeds.noteAnswer(dialled, { id: sender, host, port });
     }
     if (message.kind !== 'module' || MODULE_ID.some((byte, i) => byte !== message.moduleId[i]))
       return;
@@ -243,7 +292,9 @@ export class Mesh {
     this.#usedMs.set(node, this.#parts.nowMs());
     const isProven = node !== NO_NODE && this.#topology.inboundLink(node) === link;
     const packet = isProven ? decodePacket(message.payload) : null;
-    if (packet !== null) this.#parts.received(sender, packet);
+    if (packet === null) return;
+    this.#heardMs.set(node, this.#parts.nowMs());
+    this.#parts.received(sender, packet);
   }
 
   #carryOut(effects: readonly GossipEffect[], sender = ''): void {

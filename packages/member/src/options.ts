@@ -2,8 +2,23 @@
 
 import { normalizeIp } from '@slotmesh/gossip';
 import type { SlotStore } from '@slotmesh/migration';
+import type { Merge } from './data/offers.ts';
 import { MemberError } from './errors.ts';
 import { type Address, formatAddress } from './roster/roster.ts';
+import type { MemberInfo } from './view.ts';
+
+/** What `request` has sent to the owner of a key. */
+export interface MemberRequest {
+  /** A key that was given as bytes is decoded as UTF-8. */
+  readonly key: string;
+  readonly data: Buffer;
+  readonly from: MemberInfo;
+  /** The key's fencing token when the handler was called. */
+  readonly epoch: number;
+}
+
+// biome-ignore lint/suspicious/noConfusingVoidType: a handler without a return statement answers with no bytes
+type Answer = string | Uint8Array | undefined | void;
 
 /** The options of `joinCluster`. */
 export interface MemberOptions {
@@ -11,6 +26,10 @@ export interface MemberOptions {
   readonly port: number;
   /** `host:port` of other members; it may include this one. Default: none, which founds a cluster. */
   readonly seeds?: readonly string[] | undefined;
+  /** Up to 128 characters. A process joins only a cluster of its own name. Default: none. */
+  readonly name?: string | undefined;
+  /** No cluster is founded until this many processes take part. It does not delay joining one that runs. Default: 1. */
+  readonly expect?: number | undefined;
   /** The folder for this member's id and votes. Default: `.slotmesh-member-PORT`. */
   readonly dir?: string | undefined;
   /** The IP address to listen on. Default: `127.0.0.1`. */
@@ -27,9 +46,15 @@ export interface MemberOptions {
   readonly meta?: string | undefined;
   /** The data that moves with the slots. Default: none. */
   readonly store?: SlotStore | undefined;
+  /** Decides at the owner about each key that a returning member offers. Default: the owner's value if it has one, else the offered one. */
+  readonly merge?: Merge | undefined;
+  /** Answers `request` for the keys that this member owns, with up to 16 MiB. What it throws is reported to the caller. */
+  readonly onRequest?: ((request: MemberRequest) => Answer | Promise<Answer>) | undefined;
 }
 
-export interface Settings extends Address {
+export interface Settings extends Address, Pick<MemberOptions, 'merge' | 'onRequest'> {
+  readonly name: string;
+  readonly expect: number;
   readonly seeds: readonly Address[];
   readonly dir: string;
   readonly announceHost: string;
@@ -41,12 +66,15 @@ export interface Settings extends Address {
 }
 
 const PORT_MAX = 65_535;
+const EXPECT_MAX = 1000;
 
 /** Throws a {@link MemberError} that names the option. */
 export function readOptions(options: MemberOptions): Settings {
   const {
     port,
     seeds = [],
+    name,
+    expect = 1,
     dir,
     host = '127.0.0.1',
     announceHost = host,
@@ -55,11 +83,17 @@ export function readOptions(options: MemberOptions): Settings {
     standbyFor,
     meta = '',
     store,
+    merge,
+    onRequest,
     ...unknown
   } = { ...options };
   for (const name of Object.keys(unknown)) refuse(name, 'does not exist');
   if (!isWithin(port, 0, PORT_MAX)) refuse('port', `must be a whole number from 0 to ${PORT_MAX}`);
   if (!Array.isArray(seeds)) refuse('seeds', "must be an array such as ['127.0.0.1:7946']");
+  if (name !== undefined && (typeof name !== 'string' || !isWithin(name.length, 1, 128)))
+    refuse('name', 'must be a string of 1 to 128 characters');
+  if (!isWithin(expect, 1, EXPECT_MAX))
+    refuse('expect', `must be a whole number from 1 to ${EXPECT_MAX}`);
   if (dir === undefined && port === 0) refuse('dir', 'is needed with port 0');
   if (dir !== undefined && (typeof dir !== 'string' || dir === '')) refuse('dir', 'must be a path');
   if (!isWithin(nodeTimeoutMs, 500, 3_600_000))
@@ -76,8 +110,12 @@ export function readOptions(options: MemberOptions): Settings {
     if (store !== undefined && !isPlainFunction(store?.[name]))
       refuse('store', `needs a synchronous function ${name}`);
   }
+  if (merge !== undefined && (store === undefined || !isPlainFunction(merge)))
+    refuse('merge', 'must be a synchronous function, and needs a store');
+  if (onRequest !== undefined && typeof onRequest !== 'function')
+    refuse('onRequest', 'must be a function');
   const settings = {
-    ...{ port, secret, nodeTimeoutMs, meta, store },
+    ...{ port, name: name ?? '', expect, secret, nodeTimeoutMs, meta, store, merge, onRequest },
     seeds: seeds.map((seed) => readAddress('seeds', seed)),
     dir: dir ?? `.slotmesh-member-${port}`,
     host: readIp('host', host),

@@ -2,6 +2,8 @@ import type { SlotStore } from '@slotmesh/migration';
 
 export class MapStore implements SlotStore {
   readonly slots = new Map<number, Map<string, Uint8Array>>();
+  /** Called before a slot with keys is dropped. */
+  onDrop = (_slot: number) => {};
 
   keys(slot: number) {
     return this.slots.get(slot)?.keys() ?? [];
@@ -16,6 +18,7 @@ export class MapStore implements SlotStore {
   }
 
   drop(slot: number) {
+    if (this.slots.has(slot)) this.onDrop(slot);
     this.slots.delete(slot);
   }
 }

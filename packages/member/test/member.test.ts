@@ -33,6 +33,11 @@ it.each([
   ['nodeTimeoutMs', { nodeTimeoutMs: 5 }],
   ['standbyFor', { standbyFor: 'web-1' }],
   ['meta', { meta: {} }],
+  ['name', { name: '' }],
+  ['expect', { expect: 0 }],
+  ['onRequest', { onRequest: 'later' }],
+  ['merge', { merge: (): undefined => undefined }],
+  ['merge', { store: new MapStore(), merge: async () => {} }],
   ['store', { store: new Map() }],
   ['store', { store: Object.assign(new MapStore(), { set: async () => {} }) }],
 ])('refuses a wrong %s by name', async (name, options) => {
@@ -68,6 +73,65 @@ it('moves data, publishes and leaves over links with a secret', async () => {
   await expect.poll(() => b.epochOf('large')).toBeGreaterThan(epoch);
   expect(value.equals(storeB.get(keySlot('large'), 'large') as Uint8Array)).toBe(true);
   expect(() => a.publish('all', '')).toThrow('closed');
+});
+
+it('answers requests, and reports what went wrong', async () => {
+  const a = await start({
+    onRequest: async ({ key, data, from, epoch }) => {
+      if (key === 'throws') throw new Error('no such room');
+      if (key === 'number') return 42 as never;
+      return key === 'silent' ? undefined : `${key} ${data} ${from.port} ${epoch}`;
+    },
+  });
+  // It waits for the join.
+  expect(String(await a.request('größe', 'x'))).toBe(
+    `größe x ${a.self.port} ${a.epochOf('größe')}`,
+  );
+  const b = await start({ seeds: [a.self.address], standbyFor: a.self.address });
+  expect(await b.request(Buffer.from('silent'), Uint8Array.of())).toEqual(Buffer.of());
+  const failed = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });
+  await expect(b.request('throws', '')).rejects.toMatchObject(
+    failed('HANDLER_FAILED', 'no such room'),
+  );
+  await expect(b.request('number', '')).rejects.toMatchObject(
+    failed('HANDLER_FAILED', 'answer must be'),
+  );
+  await expect(b.request('k', 42 as never)).rejects.toMatchObject(failed('BAD_ARGUMENT', 'data'));
+  for (const options of [500, { timeout: 500 }, { timeoutMs: Number.NaN }])
+    await expect(b.request('k', '', options as never)).rejects.toMatchObject(
+      failed('BAD_ARGUMENT', 'timeoutMs'),
+    );
+  await a.leave();
+  await expect(b.request('k', '')).rejects.toMatchObject({ code: 'NO_HANDLER' });
+  await expect(a.request('k', '')).rejects.toMatchObject({ code: 'CLOSED' });
+});
+
+it.each([true, false])(
+  'drops nothing of 50,000 messages (the publisher waits: %s)',
+  async (waits) => {
+    const a = await start({ nodeTimeoutMs: 60_000 });
+    const b = await start({ nodeTimeoutMs: 60_000, seeds: [a.self.address] });
+    let [received, aheadMax] = [0, 0];
+    b.on('message', ({ data }) => (received += Number(String(data) === String(received))));
+    await b.ready();
+    for (let n = 0; n < 50_000; n++) {
+      const room = a.publish('news', String(n), b.self);
+      if (waits) await room;
+      aheadMax = Math.max(aheadMax, n - received);
+    }
+    await a.leave();
+    expect([received, aheadMax < 20_000]).toEqual([50_000, waits]);
+  },
+);
+
+it('refuses the folder of a cluster with another name', async () => {
+  const dir = folder();
+  for (const name of [undefined, 'shop']) {
+    const member = await start({ dir, name });
+    await member.ready();
+    await member.close();
+  }
+  await expect(start({ dir, name: 'chat' })).rejects.toThrow('The option name must be "shop"');
 });
 
 it('does not join with another secret, and says where to look', async () => {

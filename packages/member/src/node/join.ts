@@ -1,17 +1,22 @@
 // A member in a Node.js process: the pure core behind events and promises.
 
 import { EventEmitter } from 'node:events';
+import { inspect } from 'node:util';
 import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
 import { MemberError } from '../errors.ts';
 import { MemberCore } from '../member-core.ts';
+import type { Handler, Incoming } from '../messaging/responder.ts';
 import { type MemberOptions, readOptions, type Settings } from '../options.ts';
+import { FOUNDING_WAIT_MS } from '../roster/founding.ts';
 import { infoOf, type MemberEvent, type MemberInfo } from '../view.ts';
 import { type Folder, openFolder } from './folder.ts';
 import type { Member, MemberEvents } from './member.ts';
 import { listen, nodeHost } from './node-host.ts';
 
-/** Heartbeats share the link with published messages. */
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
+/** The default time of a request, in node timeouts. It outlasts a failover. */
+const REQUEST_TIMEOUTS = 4;
+const RESOLVED = Promise.resolve();
 
 /**
  * Starts a member. Resolves when it listens, which is before its first event; it keeps trying to join from then on.
@@ -19,7 +24,7 @@ const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
  */
 export async function joinCluster(options: MemberOptions): Promise<Member> {
   const settings = readOptions(options);
-  const folder = await openFolder(settings.dir);
+  const folder = await openFolder(settings.dir, settings.name);
   try {
     return new NodeMember(settings, folder);
   } catch (error) {
@@ -33,12 +38,17 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
   readonly #core: MemberCore;
   readonly #joined = deferred<boolean>();
   readonly #closed = deferred<MemberError | null>();
+  readonly #requestTimeoutMs: number;
   #isClosed = false;
 
-  constructor(settings: Settings, { path, saved, lock }: Folder) {
+  constructor(settings: Settings, folder: Folder) {
     super();
-    const { seeds, store, meta, standbyFor } = settings;
-    const host = nodeHost(settings, path);
+    const { saved, lock } = folder;
+    const { seeds, name, expect, store, merge, onRequest, meta, standbyFor } = settings;
+    // No running cluster has a port as its seed that was free a moment ago.
+    const waitMs = seeds.length === 0 && settings.port === 0 ? 0 : FOUNDING_WAIT_MS;
+    this.#requestTimeoutMs = settings.nodeTimeoutMs * REQUEST_TIMEOUTS;
+    const host = nodeHost(settings, folder);
     const listener = listen(settings, (connection) => this.#core.mesh.bus.accept(connection));
     const self = {
       ...{ id: saved.id, run: saved.run, host: settings.announceHost, port: listener.port },
@@ -46,7 +56,9 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
     };
     this.self = infoOf(self);
     this.#core = new MemberCore({
-      ...{ host, self, saved, seeds, store },
+      ...{ host, self, saved, seeds, store, merge },
+      rules: { name, expect, waitMs },
+      handler: onRequest && handlerOf(onRequest),
       emit: (event) => this.#emit(event),
       ready: () => this.#joined.resolve(true),
       closed: (error) => {
@@ -80,20 +92,36 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
     return this.#core.view.ownerOf(keySlot(textOrBytes('key', key)));
   }
 
-  publish(channel: string, data: string | Uint8Array, ...to: [MemberInfo?]): void {
+  publish(channel: string, data: string | Uint8Array, ...to: [MemberInfo?]): Promise<void> {
     if (this.#isClosed) throw new MemberError('CLOSED', 'This member is closed');
     if (typeof channel !== 'string')
       throw new MemberError('BAD_ARGUMENT', 'The channel must be a string');
     // An owner that is not known yet must not turn the message into one for all.
     if (to.length > 0 && typeof to[0]?.id !== 'string')
       throw new MemberError('BAD_ARGUMENT', 'The receiver must be a member');
-    if (
-      Buffer.byteLength(channel) + Buffer.byteLength(textOrBytes('data', data)) >
-      MESSAGE_BYTES_MAX
-    ) {
-      throw new MemberError('BAD_ARGUMENT', 'Channel and data must not exceed 16 MiB');
-    }
-    this.#core.publish(Buffer.from(channel), Buffer.from(data), to[0]?.id);
+    const [name, bytes, id] = [Buffer.from(channel), bytesOf('data', data), to[0]?.id];
+    checkSize('Channel and data', name.length + bytes.length);
+    const { post } = this.#core;
+    this.#core.publish(name, bytes, id);
+    return post.hasRoom(id) ? RESOLVED : new Promise((resume) => post.whenRoom(id, resume));
+  }
+
+  request(
+    key: string | Uint8Array,
+    data: string | Uint8Array,
+    options?: { readonly timeoutMs?: number | undefined },
+  ): Promise<Buffer> {
+    return new Promise((resolve, reject) => {
+      const [name, bytes] = [bytesOf('key', key), bytesOf('data', data)];
+      checkSize('Key and data', name.length + bytes.length);
+      const { timeoutMs = this.#requestTimeoutMs, ...unknown } = { ...options };
+      const isValid = typeof (options ?? {}) === 'object' && Object.keys(unknown).length === 0;
+      if (!isValid || typeof timeoutMs !== 'number' || !(timeoutMs > 0))
+        throw new MemberError('BAD_ARGUMENT', 'The only option is timeoutMs, a number above 0');
+      this.#core.request(name, bytes, timeoutMs, (result) =>
+        result instanceof MemberError ? reject(result) : resolve(bufferOf(result)),
+      );
+    });
   }
 
   async ready(): Promise<void> {
@@ -130,6 +158,30 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
       });
     }
   }
+}
+
+/** The handler is called at once, while this member owns the key. */
+function handlerOf(onRequest: NonNullable<Settings['onRequest']>): Handler {
+  const answer = async ({ key, data, from, epoch }: Incoming): Promise<Uint8Array> => {
+    const request = { key: bufferOf(key).toString(), data: bufferOf(data), from, epoch };
+    const bytes = bytesOf('answer', (await onRequest(request)) ?? '');
+    checkSize('The answer', bytes.length);
+    return bytes;
+  };
+  return (request, done) =>
+    answer(request).then(done, (error) =>
+      done(new Error(String(error instanceof Error ? error.message : inspect(error)))),
+    );
+}
+
+function checkSize(what: string, sizeBytes: number): void {
+  if (sizeBytes > MESSAGE_BYTES_MAX)
+    throw new MemberError('BAD_ARGUMENT', `${what} must not exceed 16 MiB`);
+}
+
+function bytesOf(name: string, value: string | Uint8Array): Uint8Array {
+  const checked = textOrBytes(name, value);
+  return typeof checked === 'string' ? Buffer.from(checked) : checked;
 }
 
 function textOrBytes(name: string, value: string | Uint8Array): string | Uint8Array {

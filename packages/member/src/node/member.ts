@@ -36,9 +36,22 @@ export interface Member extends EventEmitter<MemberEvents> {
   epochOf(key: string | Uint8Array): number | undefined;
   /** Where to send work for a key. It may be out of date, so the receiver has to ask `owns`. */
   ownerOf(key: string | Uint8Array): MemberInfo | undefined;
-  /** Sends up to 16 MiB to all members including this one, or only to `to`. A message arrives at most once. */
-  publish(channel: string, data: string | Uint8Array, to?: MemberInfo): void;
-  /** Resolves when this member has joined; its share of slots follows. Rejects with `CLOSED` if it closes before. */
+  /**
+   * Sends up to 16 MiB to all members including this one, or only to `to`. Messages arrive once and in order, unless either member fails.
+   * Await the result for backpressure: it resolves when there is room for more, and never rejects.
+   */
+  publish(channel: string, data: string | Uint8Array, to?: MemberInfo): Promise<void>;
+  /**
+   * Sends up to 16 MiB to the key's owner, and resolves with the answer of its `onRequest`. It waits while the key has no owner, and never
+   * runs twice. `timeoutMs` is four node timeouts by default. Rejects with `HANDLER_FAILED`; with `NO_OWNER`, `NO_HANDLER` or `CLOSED` if
+   * the request has not run; and with `OUTCOME_UNKNOWN` if it may have.
+   */
+  request(
+    key: string | Uint8Array,
+    data: string | Uint8Array,
+    options?: { readonly timeoutMs?: number | undefined },
+  ): Promise<Buffer>;
+  /** Resolves when this member has joined and the votes have moved, so that an older member may stop. Its share of slots follows. Rejects with `CLOSED` if it closes before. */
   ready(): Promise<void>;
   /** Gives its slots, their data and its vote to the others, then closes. Rejects with `LEAVE_FAILED` if it had to close without that. */
   leave(): Promise<void>;

@@ -9,7 +9,6 @@ import {
   type Accept,
   type Listener,
   listenForSockets,
-  replaceFile,
   TlsAcceptor,
   TlsClient,
   TlsServer,
@@ -17,8 +16,9 @@ import {
 import { Connection } from '@slotmesh/io/internal';
 import type { MemberHost } from '../host.ts';
 import type { Settings } from '../options.ts';
+import { type Folder, saveState } from './folder.ts';
 
-export function nodeHost({ secret, announceHost }: Settings, statePath: string): MemberHost {
+export function nodeHost({ secret, announceHost }: Settings, folder: Folder): MemberHost {
   const security = secret === undefined ? {} : { tls: TlsClient.withSecret(secret) };
   const family = announceHost.includes(':') ? 6 : 4;
   return {
@@ -33,7 +33,7 @@ export function nodeHost({ secret, announceHost }: Settings, statePath: string):
       },
     },
     random: { uint32: () => randomInt(2 ** 32), below: (limit) => randomInt(limit) },
-    save: (bytes, done) => replaceFile(statePath, bytes).then(() => done(null), done),
+    save: (bytes, done) => saveState(folder, bytes).then(() => done(null), done),
     resolve: (host, done) =>
       lookup(host, { family, all: true }, (error, found) =>
         done(error ? [] : found.flatMap(({ address }) => normalizeIp(address) ?? [])),

@@ -2,7 +2,7 @@
 // proposes a change that the voters before it in the list have not made in time.
 
 import { type Millis, type Random, unreachable } from '@slotmesh/machine';
-import { Founding } from './founding.ts';
+import { Founding, type FoundingRules, type SeedAnswers } from './founding.ts';
 import { Lease } from './lease.ts';
 import {
   type Body,
@@ -17,16 +17,17 @@ import { Proposer } from './proposer.ts';
 import { Reports } from './reports.ts';
 import {
   type Entry,
+  entryOf,
   entryOfRun,
   firstRoster,
   isVoter,
   type Profile,
   peersOf,
   type Roster,
+  STATUSES_PER_TIMEOUT,
 } from './roster.ts';
 import { Voter } from './voter.ts';
 
-const STATUSES_PER_TIMEOUT = 4;
 /** A process without a lease repeats its status after this time, and a proposer its question. The pauses grow, because the cause may be overload. */
 const RETRY_MS = 200;
 /** The share of the node timeout that a voter leaves to each voter before it. */
@@ -34,15 +35,17 @@ const TURN_SHARE = 1 / 8;
 /** Rival proposers wait longer with each round, up to this many turns. */
 const BACKOFF_TURNS_MAX = 32;
 
-/** The oldest members confirm each version at once, which makes them fit for a seat. The others wait for their next status. */
+/** Linked processes outside the roster get it this often. */
+const STRANGERS_MS = 1000;
+
+/** The newest members confirm each version at once, which makes them fit for a seat. The others wait for their next status. */
 const PROMPT_MEMBERS = 8;
 /** Each version goes to all members. For each one beyond those, a proposer collects changes for this much longer. */
 const BATCH_MS_PER_MEMBER = 10;
 
 /** What the rules ask the rest of the member. */
 export interface AgreementFacts {
-  /** The ids of the seeds that have answered, and whether all have. */
-  seeds(): { readonly seeds: readonly string[]; readonly hasAll: boolean };
+  seeds(): SeedAnswers;
   /** The ids of all processes to which a link is open. */
   reachable(): readonly string[];
   wishes(): Wishes;
@@ -52,6 +55,7 @@ export interface AgreementParts {
   readonly self: Profile;
   /** It is on the disk, with the number of this run. */
   readonly saved: SavedState;
+  readonly rules: FoundingRules;
   readonly facts: AgreementFacts;
   readonly random: Random;
   readonly nowMs: Millis;
@@ -62,10 +66,12 @@ export class Agreement {
   /** The latest version that is known to be chosen. */
   roster: Roster | null;
   readonly lease: Lease;
+  readonly founding: Founding;
+  /** How many members this process knows to be coming, because it has founded the cluster with them. */
+  founderCount = 1;
   readonly #parts: AgreementParts;
   readonly #voter: Voter;
   readonly #reports = new Reports();
-  readonly #founding = new Founding();
   readonly #outbox: [to: string, message: Message][] = [];
   /** Processes that have got the current roster since the last tick. */
   readonly #informed = new Set<string>();
@@ -78,6 +84,7 @@ export class Agreement {
   #hasReports = false;
   #proposedMs: Millis = 0;
   #askDueMs: Millis = 0;
+  #strangersDueMs: Millis = 0;
   #tickedMs: Millis;
   #silent: readonly string[] = [];
   #repeats = 0;
@@ -91,6 +98,7 @@ export class Agreement {
     this.#voter = new Voter(nowMs, saved);
     this.roster = saved.roster;
     this.lease = new Lease(self);
+    this.founding = new Founding(self, parts.rules);
   }
 
   /** This process in the roster. */
@@ -111,17 +119,19 @@ export class Agreement {
     this.#saved = state;
   }
 
-  isForeign({ cluster }: Message): boolean {
-    return this.roster !== null && cluster !== '' && cluster !== this.roster.cluster;
+  /** Names decide only about newcomers, so a cluster with folders can get one member by member. */
+  isForeign({ cluster, name }: Message): boolean {
+    if (this.roster !== null && cluster !== '') return cluster !== this.roster.cluster;
+    return name !== null && name !== this.#parts.rules.name;
   }
 
   receive(nowMs: Millis, from: string, message: Message): void {
     const { roster } = this;
-    if (this.isForeign(message)) return;
     if (roster === null) {
       this.#receiveAsNewcomer(nowMs, from, message);
       return;
     }
+    if (this.isForeign(message)) return;
     if (message.version < roster.version) this.#inform(from, roster);
     else if (message.version > roster.version && message.kind !== 'roster')
       this.#send(from, { kind: 'behind' });
@@ -152,8 +162,8 @@ export class Agreement {
     }
   }
 
-  /** At least ten times in a node timeout. */
-  tick(nowMs: Millis): void {
+  /** At least ten times in a node timeout. `ranMs`: the time since the last tick, without pauses of this process. */
+  tick(nowMs: Millis, ranMs: number): void {
     const { self } = this.#parts;
     const { roster } = this;
     const wasPaused = nowMs - this.#tickedMs > self.timeoutMs / 2;
@@ -164,6 +174,8 @@ export class Agreement {
     if (!canJudge) this.#reports.excuseAll();
     this.#silent = canJudge ? this.#reports.silentSessions(nowMs, roster) : [];
     if (nowMs >= this.#askDueMs) this.#ask(nowMs);
+    if (roster === null) this.founding.tick(ranMs);
+    else if (nowMs >= this.#strangersDueMs) this.#informStrangers(nowMs, roster);
   }
 
   /** Returns the messages of the batch, also those for this process itself. */
@@ -180,46 +192,51 @@ export class Agreement {
 
   #receiveAsNewcomer(nowMs: Millis, from: string, message: Message): void {
     const { self, facts } = this.#parts;
-    if (message.kind === 'hello' && message.hasAll) {
-      this.#founding.add(from, message.seeds, nowMs + self.timeoutMs);
-    } else if (message.kind === 'roster') {
-      // Another cluster may call too, if it once had a member at this address.
-      const isNamed = peersOf(message.roster).some(({ id }) => id === self.id);
-      if (isNamed || facts.seeds().seeds.includes(from)) this.#learn(nowMs, message.roster);
-    }
+    const { founding } = this;
+    if (this.isForeign(message)) {
+      if (facts.seeds().seeds.includes(from)) founding.noteForeignSeed(from);
+    } else if (message.kind === 'hello') founding.noteHello(from, message, nowMs + self.timeoutMs);
+    else if (message.kind === 'roster' && founding.noteRoster(from, message, facts.seeds()))
+      this.#enter(nowMs, message.roster);
   }
 
   #greet(nowMs: Millis): void {
     const { self, facts } = this.#parts;
-    const hello = { kind: 'hello', ...facts.seeds() } as const;
-    if (hello.hasAll) this.#founding.add(self.id, hello.seeds, nowMs);
-    if (this.#founding.isFounder(nowMs, self.id)) this.#learn(nowMs, firstRoster(self));
-    else if (this.#isDue(nowMs, String(hello.seeds)))
+    const { founding } = this;
+    const hello = founding.hello(facts.seeds());
+    founding.noteHello(self.id, hello, nowMs);
+    const roster = founding.isFounder(nowMs) ? firstRoster(self) : founding.invitation();
+    if (roster !== null) this.#enter(nowMs, roster);
+    else if (this.#isDue(nowMs, `${hello.hasAll} ${[...hello.seeds].sort()}`, true))
       for (const id of facts.reachable()) this.#send(id, hello);
   }
 
+  #enter(nowMs: Millis, roster: Roster): void {
+    if (this.founding.tookPart(roster)) this.founderCount = this.#parts.rules.expect;
+    this.#learn(nowMs, roster);
+  }
+
   #report(nowMs: Millis, roster: Roster): void {
-    const { self, facts, random } = this.#parts;
+    const { self, rules, facts, random } = this.#parts;
     const isConnected = this.lease.isConnected(nowMs);
-    const { isLeaving, sent, abandoned } = facts.wishes();
+    const wishes = facts.wishes();
     const { cluster, version } = roster;
     const silent = this.#silent;
     const isPrompt =
       isVoter(roster, self.id) ||
-      roster.members.slice(0, PROMPT_MEMBERS).some(({ id }) => id === self.id);
+      roster.members.slice(-PROMPT_MEMBERS).some(({ id }) => id === self.id);
     const seen = isPrompt ? version : `${roster.votersSince}.${this.entry?.since}`;
-    if (!this.#isDue(nowMs, `${seen} ${isConnected} ${isLeaving} ${sent} ${abandoned} ${silent}`))
-      return;
+    const text = `${seen} ${isConnected} ${Object.values(wishes).join(' ')} ${silent}`;
+    if (!this.#isDue(nowMs, text, wishes.isStarting)) return;
     const status: Message = {
       kind: 'status',
       cluster,
       version,
+      name: rules.name,
       profile: self,
       sentMs: nowMs,
       isConnected,
-      isLeaving,
-      sent,
-      abandoned,
+      ...wishes,
       silent,
     };
     for (const { id } of roster.voters) this.#outbox.push([id, status]);
@@ -229,10 +246,10 @@ export class Agreement {
   }
 
   /** A heartbeat leaves at once if its content has changed. */
-  #isDue(nowMs: Millis, text: string): boolean {
+  #isDue(nowMs: Millis, text: string, isStarting: boolean): boolean {
     const usualMs = this.#parts.self.timeoutMs / STATUSES_PER_TIMEOUT;
     if (text !== this.#lastStatus.text) this.#repeats = 0;
-    const isSafe = this.lease.isOpen(nowMs + usualMs);
+    const isSafe = !isStarting && this.lease.isOpen(nowMs + usualMs);
     const periodMs = isSafe ? usualMs : Math.min(usualMs, RETRY_MS * this.#repeats);
     if (text === this.#lastStatus.text && nowMs - this.#lastStatus.sentMs < periodMs) return false;
     this.#lastStatus = { text, sentMs: nowMs };
@@ -321,11 +338,19 @@ export class Agreement {
   #inform(id: string, roster: Roster): void {
     if (id === this.#parts.self.id || this.#informed.has(id)) return;
     this.#informed.add(id);
-    this.#send(id, { kind: 'roster', roster });
+    const isToSeed = !entryOf(roster, id) && this.#parts.facts.seeds().seeds.includes(id);
+    this.#send(id, { kind: 'roster', roster, isToSeed });
+  }
+
+  /** A stranger may have replaced a seed and be about to found a cluster, or belong to another one. */
+  #informStrangers(nowMs: Millis, roster: Roster): void {
+    const known = new Set(peersOf(roster).map(({ id }) => id));
+    this.#strangersDueMs = nowMs + STRANGERS_MS;
+    for (const id of this.#parts.facts.reachable()) if (!known.has(id)) this.#inform(id, roster);
   }
 
   readonly #send = (to: string, body: Body): void => {
     const { cluster = '', version = 0 } = this.roster ?? {};
-    this.#outbox.push([to, { cluster, version, ...body }]);
+    this.#outbox.push([to, { cluster, version, name: this.#parts.rules.name, ...body }]);
   };
 }

@@ -2,7 +2,7 @@
 
 import type { Millis } from '@slotmesh/machine';
 import type { Answer } from './messages.ts';
-import { entryOfRun, isVoter, majorityOf, type Profile, type Roster } from './roster.ts';
+import { entryOfRun, isVoter, majorityOf, type Peer, type Profile, type Roster } from './roster.ts';
 
 /** The lease's share of the node timeout, for which voters wait. A voter's clock may therefore run a tenth faster. */
 const LEASE_SHARE = 0.9;
@@ -26,6 +26,12 @@ export class Lease {
   /** Whether a majority of the voters answers, with or without a lease. */
   isConnected(nowMs: Millis): boolean {
     return nowMs < this.#connectedUntilMs;
+  }
+
+  /** The voters that have not granted a request of the last half node timeout. */
+  silentVoters(nowMs: Millis, { voters }: Roster): Peer[] {
+    const sinceMs = nowMs - this.#self.timeoutMs / 2;
+    return voters.filter(({ id }) => (this.#grantedMs.get(id) ?? NEVER) < sinceMs);
   }
 
   learn(former: Roster, roster: Roster): void {

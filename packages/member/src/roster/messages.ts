@@ -1,5 +1,6 @@
 // What members say to each other, and what each one saves. Any message may be lost, repeated or late.
 
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Profile, Roster } from './roster.ts';
 
 export interface Ballot {
@@ -22,11 +23,17 @@ export interface Vote {
 export interface SavedState extends Vote {
   readonly id: string;
   readonly run: number;
+  /** The name of the cluster; '' if it has none. */
+  readonly name: string;
   readonly roster: Roster | null;
+  /** Slots of other members of which the store may have the only copy. */
+  readonly strays: SlotSet;
 }
 
 /** What a member wants of the next roster. */
 export interface Wishes {
+  /** It is not ready yet, and waits for the seats to go to the newest members. */
+  readonly isStarting: boolean;
   readonly isLeaving: boolean;
   /** Moves whose targets have all data. The sender has stopped owning their slots. */
   readonly sent: readonly string[];
@@ -55,19 +62,35 @@ export interface Answer {
   readonly granted: number;
 }
 
+/** The sender has no roster. */
+export interface Hello {
+  readonly kind: 'hello';
+  /** The ids of those seeds that have answered. */
+  readonly seeds: readonly string[];
+  readonly hasAll: boolean;
+  readonly expect: number;
+}
+
 export type Body =
   | Status
   | Answer
-  /** The sender has no roster. `seeds` are the ids of those seeds that have answered. */
-  | { readonly kind: 'hello'; readonly seeds: readonly string[]; readonly hasAll: boolean }
+  | Hello
   | { readonly kind: 'behind' }
-  | { readonly kind: 'roster'; readonly roster: Roster }
+  /** `isToSeed`: the receiver has answered at a seed of the sender. */
+  | { readonly kind: 'roster'; readonly roster: Roster; readonly isToSeed: boolean }
   | { readonly kind: 'prepare'; readonly ballot: Ballot }
   | ({ readonly kind: 'accept' } & Proposal)
   | ({ readonly kind: 'vote' } & Vote);
 
-/** With the cluster and the version of the sender's roster; '' and 0 without one. */
-export type Message = Body & { readonly cluster: string; readonly version: number };
+export type Message = Body & {
+  /** Of the sender's roster; '' and 0 without one. */
+  readonly cluster: string;
+  readonly version: number;
+  /** The sender's option. Null from release f5cd44a6, which fits any name. */
+  readonly name: string | null;
+};
+
+export type RosterMessage = Extract<Message, { kind: 'roster' }>;
 
 export type Send = (to: string, body: Body) => void;
 

@@ -9,11 +9,11 @@ import {
   hasMajority,
   isVoter,
   type Move,
-  type Peer,
   type Roster,
   sessionOf,
   slotsOf,
 } from './roster.ts';
+import { chooseVoters } from './seats.ts';
 import { assignUnowned, planMoves } from './shares.ts';
 
 /** A member that misses more departures than this reports the older ones as failures. */
@@ -94,31 +94,6 @@ function applyMoves(entry: Entry, moves: readonly Move[]): Entry {
   const received = slotsOf(moves.filter(({ to }) => to === entry.id));
   if (given.count + received.count === 0) return entry;
   return { ...entry, slots: entry.slots.difference(given).union(received) };
-}
-
-/** Five voters from five members on, else up to three. Null if they stay as they are. */
-function chooseVoters(base: Roster, members: readonly Entry[], reports: Recent): Peer[] | null {
-  const isFit = (id: string): boolean => {
-    const report = reports.get(id);
-    return (
-      report?.version === base.version && report.isConnected && entryOf(base, id) !== undefined
-    );
-  };
-  // A leaver keeps its seat for one more version, so that the others have shown to be fit since it asked.
-  const keepsSeat = (id: string): boolean => isVoter(base, id) && !entryOf(base, id)?.isLeaving;
-  const staying = members.filter(({ id, isLeaving }) => !isLeaving || keepsSeat(id));
-  const seated = staying.filter(({ id }) => isVoter(base, id));
-  const voters: Peer[] = [
-    ...seated.filter(({ id }) => isFit(id)),
-    ...seated.filter(({ id }) => !isFit(id)),
-    ...staying.filter(({ id }) => !isVoter(base, id) && isFit(id)),
-  ].slice(0, staying.length >= 5 ? 5 : 3);
-  // A failed third voter costs two members nothing, and completes a majority when it returns.
-  const spare = base.voters.find(({ id }) => !entryOf({ members }, id));
-  if (voters.length === 2 && spare !== undefined) voters.push(spare);
-  const isChange =
-    voters.length !== base.voters.length || voters.some(({ id }) => !isVoter(base, id));
-  return isChange && hasMajority(voters, isFit) ? voters : null;
 }
 
 function isSame<T>(a: readonly T[], b: readonly T[]): boolean {

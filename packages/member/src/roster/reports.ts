@@ -2,7 +2,7 @@
 
 import type { Millis } from '@slotmesh/machine';
 import type { Status } from './messages.ts';
-import { entryOf, type Roster, sessionOf } from './roster.ts';
+import { entryOf, type Roster, STATUSES_PER_TIMEOUT, sessionOf, tickMsOf } from './roster.ts';
 
 /** A status, with the version of its sender's roster. */
 export type Report = Status & { readonly version: number };
@@ -39,7 +39,12 @@ export class Reports {
     for (const id of sinceMs.keys()) if (!entryOf(roster, id)) sinceMs.delete(id);
     for (const { id } of roster.members) if (!sinceMs.has(id)) sinceMs.set(id, nowMs);
     return roster.members
-      .filter(({ id, timeoutMs }) => nowMs - (sinceMs.get(id) ?? nowMs) > timeoutMs)
+      .filter(({ id, timeoutMs }) => nowMs - (sinceMs.get(id) ?? nowMs) > silenceMsMax(timeoutMs))
       .map(sessionOf);
   }
+}
+
+/** A pause may begin just before a status is due, so the node timeout counts from there. */
+function silenceMsMax(timeoutMs: number): number {
+  return timeoutMs / STATUSES_PER_TIMEOUT + tickMsOf(timeoutMs) + timeoutMs;
 }

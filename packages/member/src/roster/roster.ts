@@ -2,6 +2,10 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 
+/** A member that holds a lease reports to the voters this often. */
+export const STATUSES_PER_TIMEOUT = 4;
+const TICK_MS_MAX = 100;
+
 export interface Address {
   readonly host: string;
   readonly port: number;
@@ -58,6 +62,11 @@ export interface Roster {
 export function firstRoster({ id, host, port }: Peer): Roster {
   const voters = [{ id, host, port }];
   return { cluster: id, version: 1, voters, votersSince: 1, members: [], moves: [], left: [] };
+}
+
+/** The pause between the ticks of a member with this node timeout. */
+export function tickMsOf(timeoutMs: number): number {
+  return Math.min(TICK_MS_MAX, timeoutMs / 10);
 }
 
 export function entryOf(roster: Pick<Roster, 'members'>, id: string): Entry | undefined {

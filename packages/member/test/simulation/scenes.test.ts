@@ -1,19 +1,7 @@
 import { expect, it, vi } from 'vitest';
+import { formed, NO_STORE, warningsOf } from './scene.ts';
 import { type Machine, PORT, TIMEOUT_MS, World } from './world.ts';
 
-function formed(count: number, hasStores = false) {
-  const world = new World(1);
-  for (let i = 0; i < count; i++)
-    world.add([(i + 1) % count], hasStores ? {} : { store: undefined });
-  world.settle();
-  world.judge.write();
-  for (const machine of world.machines)
-    machine.events = machine.events.filter(({ kind }) => kind !== 'slots' && kind !== 'warning');
-  return world;
-}
-
-const warningsOf = ({ events }: Machine) =>
-  events.flatMap((event) => (event.kind === 'warning' ? event.value.code : []));
 const eventsAbout = ({ events }: Machine, { id }: Machine) =>
   events.flatMap((event) =>
     'value' in event && 'id' in event.value && event.value.id === id ? event.kind : [],
@@ -36,7 +24,7 @@ it.each([0, 1, 2])(
 );
 
 it.each([false, true])('moves only the share of a fourth member (stores: %s)', (hasStores) => {
-  const world = formed(3, hasStores);
+  const world = formed(3, hasStores ? {} : NO_STORE);
   world.add([0]);
   world.settle();
   expect(world.machines.map(lossesOf).sort()).toEqual([0, 1365, 1365, 1366]);
@@ -46,7 +34,7 @@ it.each([
   ['kill', 'fail'],
   ['leave', 'leave'],
 ] as const)('gives all slots to the standby after %s', (end, event) => {
-  const world = formed(3, true);
+  const world = formed(3, {});
   const [primary, other] = world.machines;
   const standby = world.add([0], { standbyFor: `${primary.host}:${PORT}` });
   world.settle();
@@ -71,7 +59,7 @@ it('owns nothing without a majority, says so, and continues when either voter re
 });
 
 it('keeps slots and data when all leave at once, and start again', () => {
-  const world = formed(3, true);
+  const world = formed(3, {});
   for (const machine of world.machines) machine.leave();
   world.time.advance(TIMEOUT_MS);
   expect(world.machines.map(({ isRunning, error }) => isRunning || error)).toEqual([
@@ -95,7 +83,7 @@ it('waits for its seed, however late that starts', () => {
 });
 
 it('keeps the data at the source while the store of the target fails', () => {
-  const world = formed(1, true);
+  const world = formed(1, {});
   const target = world.add([0]);
   const set = vi
     .spyOn(target.store as NonNullable<Machine['store']>, 'set')

@@ -2,11 +2,13 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { afterEach, expect, it, vi } from 'vitest';
+import { Holdings } from '../../src/data/holdings.ts';
+import { Transfers } from '../../src/data/transfers.ts';
+import { OutStream } from '../../src/messaging/stream.ts';
 import { Founding } from '../../src/roster/founding.ts';
 import { Lease } from '../../src/roster/lease.ts';
 import { Proposer } from '../../src/roster/proposer.ts';
 import { Voter } from '../../src/roster/voter.ts';
-import { Transfers } from '../../src/transfers.ts';
 import { MapStore } from '../map-store.ts';
 import { runSeed } from './run-seed.ts';
 import { TIMEOUT_MS, World } from './world.ts';
@@ -26,9 +28,9 @@ it('a restart leaves no data of a cancelled move behind', () => {
   expect(() => runSeed(1719)).not.toThrow();
 });
 
-it.each([1, 2, 3])('seed %i loses no write while members join and leave', (seed) => {
-  const { evictions, readsAfterMoves } = runSeed(seed, true);
-  expect(evictions).toBe(0);
+it.each([1, 2, 3])('seed %i loses no write and no request while members join and leave', (seed) => {
+  const { evictions, lostKeys, outcomes, readsAfterMoves } = runSeed(seed, true);
+  expect([evictions, lostKeys, outcomes]).toEqual([0, 0, ['answered']]);
   expect(readsAfterMoves).toBeGreaterThan(0);
 });
 
@@ -48,6 +50,8 @@ it('20 members, which do not ping idle links, recover from a partition and a los
 });
 
 const { count } = Lease.prototype;
+const { settle } = Holdings.prototype;
+const { push } = OutStream.prototype;
 
 it.each([
   [
@@ -82,6 +86,24 @@ it.each([
     'a move skips keys',
     /lost write/,
     () => vi.spyOn(MapStore.prototype, 'keys').mockReturnValue([]),
+  ],
+  [
+    'a returning member drops what it has',
+    /drops the only copy/,
+    () =>
+      vi.spyOn(Holdings.prototype, 'settle').mockImplementation(function (this: Holdings) {
+        for (const slot of this.offerable) this.release(slot);
+        settle.call(this);
+      }),
+  ],
+  [
+    'a caller repeats a request that has no answer',
+    /ran twice|has run/,
+    () =>
+      vi.spyOn(OutStream.prototype, 'push').mockImplementation(function (this: OutStream, parcel) {
+        // The caller never learns that its request has left.
+        push.call(this, { ...parcel });
+      }),
   ],
   [
     'a voter does not outwait leases',

@@ -2,21 +2,14 @@
 //
 // 1. The source offers the move, and the target asks for the first piece. The source owns the slots until then, so a target that
 //    cannot be reached interrupts nothing.
-// 2. The source stops owning the slots, and sends each piece that the target asks for.
+// 2. The source lets the handlers of requests for the slots finish. It stops owning the slots, and sends each piece that the target asks for.
 // 3. The target has everything. The source reports that to the voters, and only a roster can give the slots back from then on.
 // 4. A roster gives the slots to the target, and the source drops their data.
 
-import { SlotSet } from '@slotmesh/crc16-slots';
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
 import { SlotReceiver, SlotSender, type SlotStore } from '@slotmesh/migration';
-import {
-  entryOf,
-  entryOfRun,
-  type Move,
-  type Profile,
-  type Roster,
-  slotsOf,
-} from './roster/roster.ts';
+import { entryOfRun, type Move, type Profile, type Roster, slotsOf } from '../roster/roster.ts';
 
 export type TransferMessage =
   | { readonly kind: 'offer'; readonly move: string }
@@ -28,16 +21,26 @@ export interface TransfersParts {
   readonly self: Profile;
   readonly store: SlotStore | undefined;
   readonly send: (to: string, message: TransferMessage) => void;
+  /** Whether a handler runs for one of these slots. */
+  readonly isBusy: (slots: SlotSet) => boolean;
+  /** The slots of which the store may have the only copy, and those of them that their owners are taking. */
+  readonly strays: () => SlotSet;
+  readonly offered: () => SlotSet;
   readonly storeFailed: (error: unknown) => void;
 }
 
 interface Outgoing extends Move {
   readonly sender: SlotSender;
   /** `resting`: the copy has failed. The source serves the slots for a while before the voters plan the move again. */
-  phase: 'offered' | 'copying' | 'sent' | 'resting' | 'abandoned';
+  phase: 'offered' | 'draining' | 'copying' | 'sent' | 'resting' | 'abandoned';
   wanted: number;
   progressMs: Millis;
   sendDueMs: Millis;
+}
+
+interface Incoming extends Move {
+  readonly receiver: SlotReceiver;
+  hasBegun: boolean;
 }
 
 const OFFER_REPEAT_MS = 100;
@@ -57,23 +60,26 @@ export class Transfers {
   progressMs: Millis = 0;
   readonly #parts: TransfersParts;
   #outgoing: Outgoing[] = [];
-  #incoming: (Move & { readonly receiver: SlotReceiver })[] = [];
+  #incoming: Incoming[] = [];
   #roster: Roster | null = null;
-  #wasAdmitted = false;
   #isRetrying = false;
-  /** Slots of which the store may have data. */
-  #held: SlotSet;
-  #obsolete = SlotSet.EMPTY;
 
   constructor(parts: TransfersParts) {
     this.#parts = parts;
-    // An earlier run may have received data under a roster that it never saved.
-    this.#held = parts.self.run > 1 ? SlotSet.ALL : SlotSet.EMPTY;
   }
 
   /** Slots of this member's entry that it does not own. */
   frozen(): SlotSet {
     return slotsOf(this.#outgoing.filter(({ phase }) => phase === 'copying' || phase === 'sent'));
+  }
+
+  /** Whether the slot is about to move, so that no further handler may start. */
+  isDraining(slot: number): boolean {
+    return this.#outgoing.some(({ phase, slots }) => phase === 'draining' && slots.has(slot));
+  }
+
+  incoming(hasBegun: boolean): SlotSet {
+    return slotsOf(this.#incoming.filter((move) => move.hasBegun === hasBegun));
   }
 
   movesThatAre(phase: 'sent' | 'abandoned'): string[] {
@@ -84,8 +90,7 @@ export class Transfers {
     if (roster === null || roster === this.#roster) return;
     this.#roster = roster;
     const { self, store = NO_STORE } = this.#parts;
-    const isListed = entryOfRun(roster, self) !== undefined;
-    const moves = isListed ? roster.moves : [];
+    const moves = entryOfRun(roster, self) ? roster.moves : [];
     const offer = (move: Move): Outgoing => {
       const sender = new SlotSender(store, move.slots);
       return { ...move, sender, phase: 'offered', wanted: -1, progressMs: nowMs, sendDueMs: nowMs };
@@ -99,15 +104,10 @@ export class Transfers {
         (move) =>
           this.#incoming.find(({ id }) => id === move.id) ?? {
             ...move,
-            receiver: new SlotReceiver(store, move.slots),
+            receiver: new SlotReceiver(this.#sparingStrays(store), move.slots),
+            hasBegun: false,
           },
       );
-    this.#wasAdmitted ||= isListed;
-    // Before that, the roster may be older than one by which an earlier run received data.
-    if (!this.#wasAdmitted) return;
-    const held = this.#heldIn(roster);
-    this.#obsolete = this.#obsolete.union(this.#held).difference(held);
-    this.#held = held;
   }
 
   receive(nowMs: Millis, from: string, message: TransferMessage): void {
@@ -118,26 +118,38 @@ export class Transfers {
     }
     const move = this.#incoming.find((one) => one.id === message.move && one.from === from);
     if (move === undefined) return;
+    // The owner decides about the keys of a stray, so it gets them before it sends the slot.
+    move.hasBegun ||= !move.slots.intersects(this.#parts.offered());
+    if (!move.hasBegun) return;
     const { receiver } = move;
     if (message.kind === 'piece') this.#useStore(() => receiver.take(message.bytes));
     const index = receiver.isComplete ? null : receiver.wanted;
     this.#parts.send(from, { kind: 'want', move: move.id, index });
   }
 
-  /** Reads and drops data. To be called after the application has been notified of the slots that it has lost. */
+  /** Begins the copies whose handlers have finished, or have had a node timeout for that. */
+  freeze(nowMs: Millis): void {
+    const { self, isBusy } = this.#parts;
+    for (const move of this.#outgoing) {
+      if (move.phase !== 'draining') continue;
+      if (!isBusy(move.slots) || nowMs - move.progressMs > self.timeoutMs)
+        this.#continue(nowMs, move, 0);
+    }
+  }
+
+  /** Reads data. To be called after the application has been notified of the slots that it has lost. */
   settle(nowMs: Millis): void {
     for (const move of this.#outgoing) this.#advance(nowMs, move);
-    const { store } = this.#parts;
-    const obsolete = this.#obsolete;
-    this.#obsolete = SlotSet.EMPTY;
-    if (store === undefined || obsolete.count === 0) return;
-    this.#useStore(() => {
-      for (const slot of obsolete) store.drop(slot);
-    });
   }
 
   #noteWant(nowMs: Millis, move: Outgoing, index: number | null): void {
-    if (move.phase !== 'offered' && move.phase !== 'copying') return;
+    if (move.phase === 'offered' && index === 0) {
+      move.phase = 'draining';
+      move.progressMs = nowMs;
+    } else if (move.phase === 'copying') this.#continue(nowMs, move, index);
+  }
+
+  #continue(nowMs: Millis, move: Outgoing, index: number | null): void {
     if (index !== null && index !== move.wanted + 1) return;
     move.phase = index === null ? 'sent' : 'copying';
     move.wanted++;
@@ -171,10 +183,14 @@ export class Transfers {
     this.#isRetrying = true;
   }
 
-  #heldIn(roster: Roster): SlotSet {
-    const { id } = this.#parts.self;
-    const incoming = slotsOf(roster.moves.filter(({ to }) => to === id));
-    return incoming.union(entryOf(roster, id)?.slots ?? SlotSet.EMPTY);
+  /** A move first empties its slots at the target. Onto a stray that its owner has not taken, it only writes. */
+  #sparingStrays(store: SlotStore): SlotStore {
+    return {
+      keys: (slot) => store.keys(slot),
+      get: (slot, key) => store.get(slot, key),
+      set: (slot, key, value) => store.set(slot, key, value),
+      drop: (slot) => (this.#parts.strays().has(slot) ? undefined : store.drop(slot)),
+    };
   }
 
   #useStore<T>(use: () => T): T | null {
