@@ -20,7 +20,7 @@ const LONG = [
   'packages/simulator/test/faults/faults.test.ts',
   'packages/simulator/test/invariants/breaches.test.ts',
   'packages/simulator/test/disk/every-step.test.ts',
-  'packages/member/test/simulation/seeds.test.ts',
+  'packages/member/test/simulation/{deploys,returns,seeds}.test.ts',
   // Large data
   'packages/server/test/migration/large-collections.test.ts',
   'packages/commands/test/sizes.test.ts',
