@@ -11,6 +11,7 @@ import {
 } from './install-programs.ts';
 import { ensureNewerServers } from './newer-servers.ts';
 import { PORTS_FOLDER_VARIABLE, temporaryDirectory } from './ports.ts';
+import { ensureRedisPy } from './redis-py.ts';
 import { ensureRuntimes, withRuntimes } from './runtimes.ts';
 
 /** Returns what is to be done after the run. */
@@ -34,6 +35,7 @@ export function installPrograms(): void {
     ensurePrograms(say, thisMachine, programs),
     ensureNewerServers(say),
     isCi ? ensureRuntimes(say) : null,
+    isCi ? ensureRedisPy(say) : null,
   ];
   for (const problem of problems.filter((one) => one !== null)) {
     console.warn(`${problem}: tests that need that ${isCi ? 'fail' : 'are skipped'}`);

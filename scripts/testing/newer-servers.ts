@@ -2,23 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { type CondaProgram, condaFolderOf, ensureCondaPrograms } from './conda.ts';
 import { type Machine, thisMachine } from './install-programs.ts';
 import { describeIfInstalled } from './installed.ts';
 import { stoppingServers } from './stopping-servers.ts';
 
-const FOLDER = fileURLToPath(new URL('../../node_modules/.cache/servers', import.meta.url));
-/** Programs that install packages of conda-forge, with the same options. */
-const INSTALLERS = ['micromamba', 'conda'];
-
 /** A server that takes the command line of redis-server. */
-export interface NewerServer {
-  readonly name: string;
-  /** The folder in which its package is installed. */
-  readonly folder: string;
-  /** The name and the version of the package. */
-  readonly package: string;
-  readonly command: string;
+export interface NewerServer extends CondaProgram {
   /** What stands before the directives: nothing. */
   readonly args: readonly string[];
   /** The program that fits it in the place of redis-cli. */
@@ -26,7 +16,7 @@ export interface NewerServer {
 }
 
 function newer(name: string, program: string, version: string): NewerServer {
-  const folder = join(FOLDER, `${program}-${version}`);
+  const folder = condaFolderOf(`${program}-${version}`);
   const bin = join(folder, 'bin');
   const command = join(bin, `${program}-server`);
   const cli = join(bin, `${program}-cli`);
@@ -42,22 +32,7 @@ export function ensureNewerServers(
   say: (line: string) => void,
   machine: Machine = thisMachine,
 ): string | null {
-  const missing = NEWER_SERVERS.filter(({ command }) => !machine.exists(command));
-  if (missing.length === 0) return null;
-  const problem = `${missing.map(({ name }) => name).join(' and ')} cannot be compared with`;
-  const installer = INSTALLERS.find((one) => machine.run(one, ['--version']).status === 0);
-  if (installer === undefined) return `${problem}: there is no ${INSTALLERS.join(' or ')}`;
-  for (const { name, folder, package: spec } of missing) {
-    say(`installing ${name} with ${installer}`);
-    const source = ['--override-channels', '--channel', 'conda-forge'];
-    const { status, output } = machine.run(installer, [
-      ...['create', '--quiet', '--yes', '--prefix', folder],
-      ...[...source, spec],
-    ]);
-    if (status === 0) continue;
-    return `${problem}: ${output.trim().split('\n').at(-1) || `exit code ${status}`}`;
-  }
-  return null;
+  return ensureCondaPrograms(say, NEWER_SERVERS, 'cannot be compared with', machine);
 }
 
 /** A `describe` for each of the servers: all, unless told otherwise. */
