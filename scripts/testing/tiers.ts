@@ -42,7 +42,7 @@ const LONG = [
   'packages/migration/test/admin/{advice,backup,durable,membership,recover}.test.ts',
   'packages/observer/test/watch.test.ts',
   'apps/slotmesh/test/testing/extensions.test.ts',
-  'packages/proxy-core/test/other-cluster.test.ts',
+  'packages/proxy-core/test/{other-cluster,successor}.test.ts',
   'scripts/test/handbook.test.ts',
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
@@ -80,6 +80,7 @@ const FAILOVER = [
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'packages/member/test/examples.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',
+  'apps/proxy/test/advice/advice.test.ts',
 ];
 
 /** Quick tests that a platform cannot run. The long tier needs Linux. */
