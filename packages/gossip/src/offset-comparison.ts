@@ -1,5 +1,5 @@
-// A primary that has crashed may have loaded less than its replicas have: it sends them a write
-// before that write is on its disk. If it led again, they would discard the rest. If it always
+// A primary may have loaded less than its replicas have: it sends them a write before that write
+// is on its disk, and its files may be older copies. If it led again, they would discard the rest. If it always
 // stepped down, a replica that lags behind could replace it. So it compares first:
 //
 // 1. The primary serves nothing and refuses to synchronize its replicas. It is not failed.
@@ -14,10 +14,10 @@ import type { GossipContext } from './context.ts';
 import { sendPing } from './messages/ping.ts';
 import { hasElectableReplica, restartEndMs, stepDown } from './step-down.ts';
 
-/** Starts the comparison. It ends at `untilMs` at the latest. */
-export function compareOffsets(context: GossipContext, untilMs: number): void {
+/** Starts the comparison. It ends at `untilMs` at the latest. A replica has to exceed `offset`; default: this node's. */
+export function compareOffsets(context: GossipContext, untilMs: number, offset?: number): void {
   context.comparesUntilMs = untilMs;
-  context.loadedOffset = context.facts.replicationOffset();
+  context.loadedOffset = offset ?? context.facts.replicationOffset();
   context.dirty.state = true;
 }
 
@@ -43,7 +43,8 @@ export function watchComparison(context: GossipContext): void {
 }
 
 /** Whether the offset of a replica is needed and may still arrive. Its FAIL in nodes.conf may be stale, so only its silence counts. */
-function isAwaited({ topology, options, nowMs }: GossipContext, replica: NodeIndex): boolean {
+function isAwaited(context: GossipContext, replica: NodeIndex): boolean {
+  const { topology, options, facts, nowMs } = context;
   const { self } = topology;
   const isKnown = topology.primaryOf(replica) === self;
   const isOfShard = topology.shardIdOf(replica) === topology.shardIdOf(self);
@@ -51,5 +52,6 @@ function isAwaited({ topology, options, nowMs }: GossipContext, replica: NodeInd
   if (topology.hasStatus(replica, StatusBit.noFailover)) return false;
   const pingSentMs = topology.pingSentMs(replica);
   const isSilent = pingSentMs !== 0 && nowMs - pingSentMs > options.nodeTimeoutMs;
-  return (!isKnown || topology.offsetOf(replica) === 0) && !isSilent;
+  const isUnknown = !isKnown || topology.offsetOf(replica) === 0;
+  return !isSilent && (facts.awaitsOffsetOf?.(replica) ?? isUnknown);
 }

@@ -97,6 +97,7 @@ export function hasElectableReplica(context: GossipContext): boolean {
   return topology.replicasOf(topology.self).some((replica) => {
     const isHeard = nowMs - topology.dataReceivedMs(replica) <= options.nodeTimeoutMs;
     const mayStand = !topology.hasStatus(replica, StatusBit.noFailover);
-    return isHeard && mayStand && topology.offsetOf(replica) > loadedOffset;
+    const isAhead = topology.offsetOf(replica) > loadedOffset;
+    return isHeard && mayStand && isAhead && (context.facts.yieldsTo?.(replica) ?? true);
   });
 }

@@ -16,6 +16,7 @@ export function checkConf(conf: NodesConf): void {
   checkNumber(conf.lastVoteEpoch ?? 0, 'lastVoteEpoch');
   for (const handover of conf.handovers ?? []) checkHandover(handover);
   if (conf.durable !== undefined) checkDurable(conf.durable);
+  if (conf.stoppedAt !== undefined) checkStop(conf.stoppedAt);
   checkNodes(conf.nodes);
 }
 
@@ -23,6 +24,12 @@ export function checkConf(conf: NodesConf): void {
 export function checkDurable(word: string, line = 0): string {
   if (/^[0-9a-z,:;/+=-]+$/.test(word)) return word;
   throw new NodesConfError('BAD_VARS', line, 'the state of durable writes is not one plain word');
+}
+
+/** Returns the word. */
+export function checkStop(word: string, line = 0): string {
+  if (typeof word === 'string' && /^[\w/]+$/.test(word)) return word;
+  throw new NodesConfError('BAD_VARS', line, 'the position of the last stop is not one plain word');
 }
 
 /** `lineOf` gives the line of a node of the list, 0 where there are no lines. */

@@ -34,6 +34,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   if (conf.wasReset) fields.push(VARS.wasReset, 1);
   if (conf.handovers?.length) fields.push(VARS.handovers, formatHandovers(conf.handovers));
   if (conf.durable !== undefined) fields.push(VARS.durable, conf.durable);
+  if (conf.stoppedAt !== undefined) fields.push(VARS.stoppedAt, conf.stoppedAt);
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));
   return fields.join(' ');
 }

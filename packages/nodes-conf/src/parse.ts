@@ -2,7 +2,7 @@
 // those of Redis and Valkey do not. Format: nodes.conf of Redis 3.0 to 8 and Valkey 7.2 to 9.
 
 import { wrongType } from '@slotmesh/crc16-slots/internal';
-import { checkDurable, checkNodes } from './check.ts';
+import { checkDurable, checkNodes, checkStop } from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';
 import { readHandovers } from './handovers.ts';
@@ -22,6 +22,7 @@ export const VARS = {
   wasReset: 'slotmesh-reset',
   handovers: 'slotmesh-handovers',
   durable: 'slotmesh-durable',
+  stoppedAt: 'slotmesh-stopped',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -160,12 +161,14 @@ export function readVars(
   const wasReset = vars.get(VARS.wasReset) === '1';
   const handovers = vars.get(VARS.handovers);
   const durable = vars.get(VARS.durable);
+  const stoppedAt = vars.get(VARS.stoppedAt);
   return {
     currentEpoch,
     lastVoteEpoch,
     ...(wasReset && { wasReset }),
     ...(handovers !== undefined && { handovers: readHandovers(handovers, line) }),
     ...(durable !== undefined && { durable: checkDurable(durable, line) }),
+    ...(stoppedAt !== undefined && { stoppedAt: checkStop(stoppedAt, line) }),
   };
 }
 

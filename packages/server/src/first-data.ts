@@ -1,6 +1,7 @@
 // The data that a server starts with: those of the append-only file or of the RDB file, and the replication history that they belong to.
 
 import { primaryAddress } from './config/table/special-kinds.ts';
+import { CopyGuard } from './copies/copy-guard.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { LoadedData } from './persistence/persistence.ts';
 import type { Host, Log } from './runtime/host.ts';
@@ -29,9 +30,12 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
   const begin = (error: StartError | null, loaded: LoadedData | null): void => {
     if (error === null && server.state === 'starting') {
       parts.loaded?.();
+      const copies = cluster?.features.all.find((one) => one instanceof CopyGuard);
+      copies?.dataLoaded(loaded);
       replication.start(loaded?.history ?? null, isReplica);
-      if (persistence.guarantor?.dataLoaded(loaded)) cluster?.dataLoaded(false);
-      else cluster?.dataLoaded(!hasData(server, loaded), loaded?.mayBeBehind);
+      const isVouchedFor = persistence.guarantor?.dataLoaded(loaded) ?? false;
+      cluster?.dataLoaded(!isVouchedFor && !hasData(server, loaded));
+      copies?.compareFirst();
       if (topology !== undefined) server.exports.resume();
       if (topology === undefined && primary) replication.follow(primary.host, primary.port);
     }

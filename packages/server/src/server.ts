@@ -157,7 +157,6 @@ export class Server implements ServerParts {
         const topology = this.#cluster?.topology;
         return topology === undefined ? null : topology.idOf(topology.self);
       },
-      withholdsData,
       nextClientId: () => this.clients.nextId(),
       watcher: instruments.data ?? null,
       streamBlockBytes: instruments.streamBlockBytes,

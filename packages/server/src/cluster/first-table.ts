@@ -49,6 +49,7 @@ export function firstTable(
   const conf = read(host, file, log);
   if (conf !== null) {
     file.loadedDurable = conf.durable ?? '';
+    file.loadedStop = conf.stoppedAt;
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
     saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });

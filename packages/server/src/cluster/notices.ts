@@ -120,8 +120,8 @@ export function wordNotice(
       ];
     case 'dataMayBeBehind':
       return [
-        'warning',
-        `This master was not stopped cleanly. It serves nothing until it knows the offsets of its replicas, or for ${notice.waitMs} milliseconds`,
+        'notice',
+        `The files of this master may lack writes. It serves nothing until it knows the offsets of its replicas, or for ${notice.waitMs} milliseconds`,
       ];
     case 'offsetsCompared':
       return notice.isBehind

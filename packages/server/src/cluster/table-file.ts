@@ -24,6 +24,8 @@ export class TableFile extends ReplacedFile {
   readonly tlsCluster: boolean;
   /** The state of durable writes that the start has read; '' if there is none. */
   loadedDurable = '';
+  /** See `NodesConf.stoppedAt`. */
+  loadedStop: string | undefined;
   readonly #lock: FileLock;
 
   /** Locks the file, and deletes what a crash has left beside it. Throws a FileFailure. */

@@ -96,11 +96,18 @@ export class DataIdentity {
       this.#usedOffset = replication.offset;
     }
     if (!isInMode || !this.#syncsAlways) this.#keep(null);
-    else if (this.kept === null && feed.syncedPosition >= 0 && feed.appender !== null) {
+    else if (this.#lacksOffset && feed.syncedPosition >= 0 && feed.appender !== null) {
       this.#awaited ??= { position: feed.position, offset: feed.appender.sealedOffset };
       if (feed.syncedPosition < this.#awaited.position) return;
       this.#keep({ dataId: this.id, offset: this.#awaited.offset, historyId: null });
     }
+  }
+
+  /** A file that was repaired or cut has no history, which only shows if nodes.conf has an offset. */
+  get #lacksOffset(): boolean {
+    const { kept } = this;
+    const sealedOffset = this.#parts.appendOnly.feed.appender?.sealedOffset ?? -1;
+    return kept === null || (kept.offset < 0 && sealedOffset >= 0);
   }
 
   /** The server has stopped in good order, and is about to save nodes.conf for the last time. */

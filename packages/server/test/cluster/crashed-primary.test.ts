@@ -27,9 +27,7 @@ class Shard {
   }
 
   start(...nodes: number[]): void {
-    for (const node of nodes.map((index) => this.cluster.nodes[index])) {
-      node.start(() => node.server.cluster?.dataLoaded(false, true));
-    }
+    for (const node of nodes) this.cluster.nodes[node].start();
     this.cluster.advance(1);
   }
 

@@ -1,0 +1,11 @@
+// The guard of better copies, as the parts below it see it: see copies/copy-guard.ts.
+
+import type { LocalFacts } from '@slotmesh/cluster-core';
+
+/** What the cluster's rules and durable writes ask it. */
+export interface CopiesPort extends Required<Pick<LocalFacts, 'awaitsOffsetOf' | 'yieldsTo'>> {
+  /** Whether a step-down may be for a better copy. */
+  readonly isInDoubt: boolean;
+  /** The data of this node count, whatever other nodes have. */
+  trust(): void;
+}

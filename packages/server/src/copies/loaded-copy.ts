@@ -1,0 +1,38 @@
+// Data that a node has loaded from its files. No file can prove that it is complete: a backup looks like a crash. So these data are in
+// doubt until the node has synchronized with a primary, and meanwhile any replica's copy may turn out to be better.
+
+import type { SavedHistory } from '@slotmesh/replication';
+import { isLater, isOfShard } from './history-stamp.ts';
+import type { Offer } from './offers.ts';
+
+export class LoadedCopy {
+  /** Null if the files name none. */
+  readonly history: SavedHistory | null;
+  /** A client has changed the data, so a copy with the missing writes lacks others. */
+  isChanged = false;
+  /** A replica has got these data, so its offset has moved on with this node's. */
+  isShared = false;
+  /** This node has replaced a primary that stepped down. The later history of that primary has less data. */
+  distrustsLater = false;
+  /** The histories that this node has begun with these data. */
+  readonly ownIds: Set<string> = new Set();
+
+  constructor(history: SavedHistory | null) {
+    this.history = history;
+  }
+
+  get offset(): number {
+    return this.history?.offset ?? 0;
+  }
+
+  /** Whether a copy has writes that these data lack. One of an earlier history has none that count: the shard has moved on without them. */
+  isBehind({ historyId, offset }: Offer, shardId: string): boolean {
+    const { history } = this;
+    if (offset <= this.offset || this.ownIds.has(historyId)) return false;
+    if (historyId === history?.id) return true;
+    if (this.distrustsLater) return false;
+    // A primary names a history in its files from its first replica on.
+    if (history === null) return isOfShard(historyId, shardId);
+    return isLater(historyId, history.id, shardId);
+  }
+}

@@ -1,0 +1,243 @@
+// A node comes back with worse files than another node of its shard.
+
+import { describe, expect, it } from 'vitest';
+import { ALWAYS, DurableCluster } from '../support/durable-cluster.ts';
+
+type Files = ReadonlyMap<string, Uint8Array>;
+type Options = NonNullable<ConstructorParameters<typeof DurableCluster>[0]>;
+
+const EVERYSEC = { appendonly: 'yes', appendfsync: 'everysec', save: '' };
+/** Longer than any wait of a primary for its replicas. */
+const LATE_MS = 13_000;
+
+/** The first shard has ten entries in its backups, and then gets ten more. */
+class Shard extends DurableCluster {
+  readonly backups: Files[];
+
+  constructor(options: Options, between: (shard: Shard) => void = () => undefined) {
+    const directives = { 'repl-diskless-sync-delay': '0', ...options.directives };
+    super({ primaries: 1, ...options, directives });
+    this.push(10);
+    this.backups = this.nodes.map(({ disk }) => structuredClone(disk.files));
+    between(this);
+    this.push(10);
+  }
+
+  get primary(): number | undefined {
+    return this.shard.find((node) => {
+      const { isRunning } = this.nodes[node];
+      if (!isRunning || this.nodes[node].server.replication.role !== 'primary') return false;
+      return (
+        this.nodes[node].server.notReadyReason === null && this.status(node).role !== 'candidate'
+      );
+    });
+  }
+
+  push(count: number): void {
+    this.whole();
+    for (let i = 0; i < count; i++) this.ask(this.primary as number, 'RPUSH b entry');
+    this.advance(1500);
+    if (this.nodes[0].server.config.isOn('appendonly')) return;
+    for (const node of this.shard) this.ask(node, 'SAVE');
+  }
+
+  /** Waits until one node serves and the others follow it. Returns the length of the list on each node. */
+  whole(): unknown[] {
+    const isLinked = (node: number) =>
+      node === this.primary || this.nodes[node].server.replication.isLinkUp;
+    const takesWrites = () => this.send(this.primary as number, 'DEL {b}missing');
+    this.until(() => this.primary !== undefined && this.shard.every(isLinked));
+    this.until(() => {
+      const replies = takesWrites();
+      this.advance(50);
+      return replies[0] === 0;
+    });
+    return this.shard.map((node) => this.lengthAt(node));
+  }
+
+  lengthAt(node: number): unknown {
+    const replies = this.send(node, 'READONLY', 'LLEN b');
+    this.until(() => replies.length === 2);
+    return replies[1];
+  }
+
+  /** Replaces the files whose paths match by those of the backup. */
+  restore(node: number, paths: RegExp): void {
+    this.remove(node, paths);
+    for (const [path, bytes] of this.backups[node]) {
+      if (paths.test(path)) this.nodes[node].disk.files.set(path, bytes);
+    }
+  }
+
+  remove(node: number, paths: RegExp): void {
+    const { files } = this.nodes[node].disk;
+    for (const path of [...files.keys()]) if (paths.test(path)) files.delete(path);
+  }
+
+  /** Cuts the last incremental file of node 0. */
+  shorten(lengthOf: (text: string) => number): void {
+    const { files } = this.nodes[0].disk;
+    const [path, bytes] = [...files].findLast(([name]) => name.endsWith('.incr.aof')) ?? [];
+    const text = Buffer.from(bytes as Uint8Array).toString('latin1');
+    files.set(path as string, (bytes as Uint8Array).slice(0, lengthOf(text)));
+  }
+
+  stopAll(): void {
+    const how = this.nodes[0].server.config.isOn('appendonly') ? 'NOSAVE' : 'SAVE';
+    for (const node of this.shard.toReversed()) this.stop(node, how);
+  }
+
+  setAside(node: number): string[] {
+    return [...this.nodes[node].disk.files.keys()].filter((path) => path.includes('set-aside'));
+  }
+}
+
+const DAMAGES: Record<string, (shard: Shard) => void> = {
+  'an older folder': (shard) => shard.restore(0, /./),
+  'older data': (shard) => shard.restore(0, /aof|rdb/),
+  'no data': (shard) => shard.remove(0, /aof|rdb/),
+  'a shortened file': (shard) => shard.shorten((text) => text.lastIndexOf('entry')),
+  'an emptied file': (shard) => shard.shorten(() => 0),
+};
+const MODES: Record<string, Options> = {
+  'durable, always': { directives: ALWAYS },
+  'durable, everysec': { directives: EVERYSEC },
+  'durable, RDB': {},
+  always: { isOn: false, directives: ALWAYS },
+  everysec: { isOn: false, directives: EVERYSEC },
+  RDB: { isOn: false },
+};
+const ALL = [20, 20, 20];
+
+function restartPrimary(shard: Shard): void {
+  for (const node of [1, 2]) shard.holdBack(node);
+  shard.stop(0);
+  shard.start(0);
+  shard.whole();
+  for (const node of [1, 2]) shard.ask(node, 'CONFIG SET cluster-replica-no-failover no');
+}
+
+describe('a primary with worse files steps down', () => {
+  it.each([
+    ['durable, always', 'an older folder', 'crash'],
+    ['durable, always', 'an emptied file', 'crash'],
+    ['durable, always', 'a shortened file', 'stop'],
+    ['durable, everysec', 'older data', 'stop'],
+    ['durable, RDB', 'an older folder', 'stop'],
+    ['always', 'a shortened file', 'crash'],
+    ['always', 'an emptied file', 'stop'],
+    ['everysec', 'older data', 'stop'],
+    ['RDB', 'older data', 'crash'],
+    ['RDB', 'an older folder', 'stop'],
+  ])('%s: %s, after a %s of the shard', (mode, damage, end) => {
+    const shard = new Shard(MODES[mode]);
+    if (end === 'crash') shard.kill(0, 1, 2);
+    else shard.stopAll();
+    DAMAGES[damage](shard);
+    shard.start(0, 1, 2);
+    expect(shard.whole()).toEqual(ALL);
+  });
+
+  it('for replicas that have kept running, if its RDB file was replaced after a stop', () => {
+    const shard = new Shard(MODES.RDB);
+    shard.stop(0);
+    DAMAGES['older data'](shard);
+    shard.start(0);
+    expect(shard.whole()).toEqual(ALL);
+  });
+
+  it.each(['durable, always', 'everysec'])('%s: if its backup is of an earlier history', (mode) => {
+    const shard = new Shard(MODES[mode], (one) => {
+      for (let i = 0; i < 2; i++) restartPrimary(one);
+    });
+    shard.kill(0, 1, 2);
+    DAMAGES['an older folder'](shard);
+    shard.start(0, 1, 2);
+    expect(shard.whole()).toEqual(ALL);
+  });
+});
+
+describe('a better copy that comes late', () => {
+  function late(mode: string, damage: string): Shard {
+    const shard = new Shard({ ...MODES[mode], primaries: 3, replicas: 1 });
+    shard.kill(0, 3);
+    DAMAGES[damage](shard);
+    shard.start(0);
+    shard.advance(LATE_MS);
+    expect(shard.lengthAt(0)).toBe(damage === 'no data' ? 0 : 10);
+    return shard;
+  }
+
+  it.each([
+    ['durable, always', 'an older folder'],
+    ['RDB', 'no data'],
+  ])('%s: replaces a primary with %s that has taken no write', (mode, damage) => {
+    const shard = late(mode, damage);
+    shard.start(3);
+    expect(shard.whole()).toEqual([20, 20]);
+  });
+
+  it('is kept in a file if the primary has taken a write, and not given up before', () => {
+    const shard = late('durable, always', 'an older folder');
+    expect(shard.ask(0, 'RPUSH b other')).toBe(11);
+    const { disk } = shard.nodes[3];
+    disk.intercept = ({ path, step }, proceed) =>
+      proceed(path.includes('set-aside') ? { code: 'ENOSPC', step } : undefined);
+    shard.start(3);
+    shard.advance(4000);
+    expect(shard.lengthAt(3)).toBe(20);
+    disk.intercept = null;
+    expect(shard.whole()).toEqual([11, 11]);
+
+    const reader = new DurableCluster({ primaries: 1, replicas: 0, isOn: false });
+    reader.kill(0);
+    reader.nodes[0].disk.files.set('/dump.rdb', disk.files.get(shard.setAside(3)[0]) as Uint8Array);
+    reader.start(0);
+    reader.until(() => reader.ask(0, 'LLEN b') === 20);
+  });
+
+  it('replaces a replica with an older folder that was elected meanwhile', () => {
+    const directives = { ...ALWAYS, 'cluster-replica-validity-factor': '0' };
+    const shard = new Shard({ primaries: 3, replicas: 1, directives });
+    shard.kill(0, 3);
+    shard.restore(3, /./);
+    shard.start(3);
+    shard.until(() => shard.primary === 3);
+    shard.advance(3000);
+    shard.start(0);
+    shard.until(() => shard.primary === 0);
+    expect(shard.whole()).toEqual([20, 20]);
+  });
+});
+
+describe('an operator may choose the worse copy', () => {
+  it('by the restore of an RDB file in a shard that was stopped', () => {
+    const shard = new Shard(MODES.RDB);
+    shard.stopAll();
+    DAMAGES['older data'](shard);
+    shard.start(0, 1, 2);
+    expect(shard.whole()).toEqual([10, 10, 10]);
+    expect(shard.setAside(1)).toHaveLength(1);
+  });
+
+  it('by CLUSTER FAILOVER TAKEOVER', () => {
+    const shard = new Shard(MODES.always);
+    shard.kill(0, 1, 2);
+    shard.restore(1, /aof/);
+    shard.start(1);
+    expect(shard.ask(1, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+    shard.start(0, 2);
+    expect(shard.whole()).toEqual([10, 10, 10]);
+  });
+});
+
+it('a replica that was away does not replace a primary that has stopped counting its writes', () => {
+  const shard = new Shard({ isOn: false, directives: { ...ALWAYS, 'repl-backlog-ttl': '1' } });
+  shard.kill(1, 2);
+  shard.advance(3000);
+  expect(shard.ask(0, 'RPUSH b entry')).toBe(21);
+  shard.kill(0);
+  shard.start(0, 1, 2);
+  expect(shard.whole()).toEqual([21, 21, 21]);
+  expect(shard.setAside(1)).toEqual([]);
+});
