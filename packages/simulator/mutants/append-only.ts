@@ -194,7 +194,7 @@ const ROWS: readonly Row[] = [
   {
     name: 'crashed-primary-leads',
     breaks: 'A primary that has lost its last writes makes its replicas discard them too.',
-    edit: { file: 'server/src/first-data.ts', find: 'loaded?.mayBeBehind', replace: 'false' },
+    edit: { file: 'server/src/first-data.ts', find: 'copies?.compareFirst();', replace: '' },
     options: runs(5, 'everysec', 'power-loss'),
     foundBy: ['P9'],
     seedsMean: 1,

@@ -3,7 +3,25 @@
 import type { Mutant } from './mutant.ts';
 import { enduring } from './settings.ts';
 
+const GUARD = 'server/src/copies/copy-guard.ts';
+const VOLUMES = {
+  nodes: 3,
+  voters: 1,
+  appendfsync: 'always',
+  faults: [{ name: 'volume', everyMs: 4000, options: {} }],
+} as const;
+
 export const RECOVERY: readonly Mutant[] = [
+  {
+    name: 'worse-copy-leads',
+    source: 'seen with real processes',
+    breaks: 'A primary with an older volume leads again, and its intact replicas copy it.',
+    edits: [{ file: GUARD, find: 'this.#copy = new LoadedCopy(history);', replace: '' }],
+    options: { ...VOLUMES, judge: 'durable' },
+    foundBy: ['V1'],
+    seedsMean: 3,
+    seedsMax: 20,
+  },
   {
     name: 'reset-node-adopts-slots',
     source: 'found by the simulator; redis-server does so',

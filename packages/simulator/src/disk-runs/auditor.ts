@@ -36,10 +36,9 @@ export class Dossier {
   followed: Term | undefined;
   wasSettled = false;
   startedMs = 0;
-  hasCrashed = false;
   /** Syncs that begin before this time end only then. */
   hangsUntilMs = 0;
-  /** What it has loaded after a crash, until it has acted as a primary; null if it need not compare that with its replicas. */
+  /** What it has loaded, until it has acted as a primary. */
   uncompared: ReadonlySet<Write> | null = null;
   /** The start is expected to fail. */
   isDamaged = false;
@@ -53,6 +52,8 @@ export class Auditor implements Observer {
   readonly books: readonly Book[];
   /** The end of the last fault of the network. */
   cutUntilMs: number = Number.NEGATIVE_INFINITY;
+  /** The audit has passed. The phase that follows damages volumes, and has its own rule. */
+  isOver = false;
   readonly #world: ClusterWorld;
   readonly #dossiers = new Map<SimulatedNode, Dossier>();
   /** Books that an elected replica serves, although they had left its shard. */
@@ -64,7 +65,7 @@ export class Auditor implements Observer {
   }
 
   breach(rule: DiskRule, node: SimulatedNode | null, message: string): void {
-    this.#world.fail(new InvariantError(rule, node?.index ?? -1, message));
+    if (!this.isOver) this.#world.fail(new InvariantError(rule, node?.index ?? -1, message));
   }
 
   of(node: SimulatedNode): Dossier {
@@ -163,7 +164,6 @@ export class Auditor implements Observer {
     const dossier = this.of(node);
     const { stream, failureCount, hangsUntilMs } = dossier;
     dossier.failuresAtStart = node.appendDisk.failureCount;
-    dossier.hasCrashed = !node.hasStoppedCleanly;
     if (!node.hasLoaded) return;
     dossier.held = this.#writesAt(node);
     dossier.followed = node.replication.isLinkUp ? stream?.term : undefined;
@@ -196,7 +196,7 @@ export class Auditor implements Observer {
       write.excuse ??= (write.acknowledgedMs ?? 0) < dossier.offSinceMs ? 'unsynced' : 'file-off';
     }
     this.count('starts');
-    dossier.uncompared = this.#policy !== 'always' && dossier.hasCrashed ? loaded : null;
+    dossier.uncompared = loaded;
     dossier.term = new Term();
     dossier.inherited = null;
     dossier.powerLossCount = node.disk.powerLossCount;

@@ -3,6 +3,7 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import { keepAlive, startProxy } from '../applications/proxy.ts';
+import { damageVolume } from '../faults/volumes.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import type { Phases } from '../phases.ts';
@@ -25,7 +26,6 @@ const SYN_RETRY_MS = 200;
 export class DiskRun {
   readonly outcomes: ReadonlyMap<string, number>;
   readonly #scene: Scene;
-  #isOver = false;
 
   constructor(world: ClusterWorld) {
     this.#scene = sceneOf(world);
@@ -35,9 +35,13 @@ export class DiskRun {
       stopped: (node: SimulatedNode, end) => {
         this.#scene.traps.delete(node);
         if (end === 'powerLost' || (end === 'killed' && !node.hasStoppedCleanly)) return;
-        world.after(REVIVE_MS, () => this.#isOver || this.#scene.isReserved || node.start());
+        world.after(REVIVE_MS, () => this.#revive(node));
       },
     });
+  }
+
+  #revive(node: SimNode): void {
+    if (!this.#scene.auditor.isOver && !this.#scene.isReserved) node.start();
   }
 
   /** The network drops attempts to reach a machine without power for good, whereas TCP repeats them. */
@@ -122,8 +126,9 @@ export class DiskRun {
     phases.convergedMs = world.nowMs - healedMs;
     phases.enter('auditing');
     auditor.audit();
-    this.#isOver = true;
+    auditor.isOver = true;
     yield 0;
+    yield* damageVolume(phases, auditor.books[0].slot);
   }
 
   #unrest(): Verdict {

@@ -4,6 +4,7 @@
 import { SOUND_DISK } from '../disk/node-disk.ts';
 import type { Fault } from '../faults/fault.ts';
 import { passAddressesOn } from '../faults/peers.ts';
+import { VOLUME } from '../faults/volumes.ts';
 import type { Dice } from '../random.ts';
 import { play, type Story } from '../story.ts';
 import { isPrimary } from '../tables.ts';
@@ -30,7 +31,7 @@ export const NETWORK_TROUBLES: readonly string[] = [
 export function diskFaults(general: readonly Fault[], standalone: boolean | undefined): Fault[] {
   const own = STRIKES.filter(({ only }) => !only || standalone !== (only === 'cluster'));
   const ofNetwork = general.filter(({ name }) => !standalone && NETWORK_TROUBLES.includes(name));
-  return [...own.map(asFault), ...ofNetwork.map(reported)];
+  return [...own.map(asFault), ...ofNetwork.map(reported), ...(standalone ? [] : [VOLUME])];
 }
 
 function asFault({ name, title, strike }: DiskStrike): Fault {

@@ -1,0 +1,220 @@
+// A node comes back with a volume that is lost, shortened or older, while another node of its shard has an intact copy.
+//
+// Nodes can only compare the copies that they reach, so such a fault amid others could cost writes with no node to blame. Therefore it has
+// two parts. During the faults it only makes backups, which get many histories old. The damage follows in the cluster at rest, and no
+// exemption applies to it: the shard has to serve again by itself, with every write, on all its nodes.
+
+import { keyForSlot } from '@slotmesh/crc16-slots';
+import { latin1 } from '@slotmesh/resp';
+import { bytesOf } from '../applications/line.ts';
+import { getOrAdd } from '../collections.ts';
+import type { DiskImage } from '../disk/virtual-disk.ts';
+import type { Verdict } from '../invariants/invariant.ts';
+import { convergenceBoundMs, replicationBoundMs } from '../liveness/bounds.ts';
+import type { Wait } from '../liveness/drill.ts';
+import type { Phases } from '../phases.ts';
+import type { Dice } from '../random.ts';
+import type { Story } from '../story.ts';
+import { idOfPrimary, isPrimary, owns } from '../tables.ts';
+import type { ClusterWorld } from '../world/cluster-world.ts';
+import type { World } from '../world/contract.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import { type Fault, fault, namesOf, timeouts } from './fault.ts';
+
+/** The rule that {@link damageVolume} checks. */
+export const VOLUME_RULES = {
+  V1: 'A volume that is lost, shortened or older costs no write while its shard has an intact copy',
+} as const;
+
+/** Longer than a primary waits for replicas that do not answer, in node timeouts. */
+const LATE_TIMEOUTS = 9;
+/** By then every file has the last write and its offset. */
+const SEALED_MS = 2500;
+
+interface Backup {
+  readonly node: SimulatedNode;
+  readonly id: string;
+  readonly table: DiskImage;
+  readonly data: DiskImage;
+  readonly appended: DiskImage;
+}
+
+const BACKUPS = new WeakMap<World, Backup[]>();
+
+function backUp(node: SimulatedNode): Backup {
+  const [table, data] = [node.disk.files.image(), node.dataDisk.files.image()];
+  return { node, id: node.id, table, data, appended: node.appendDisk.image() };
+}
+
+export const VOLUME: Fault = fault({
+  name: 'volume',
+  title: 'backups are made; in the end a volume is lost, shortened or replaced by one of them',
+  everyMs: { min: 2000, max: 6000 },
+  draw: () => ({}),
+  strike(world) {
+    const nodes = (world as ClusterWorld).nodes.filter(({ isServing }) => isServing);
+    getOrAdd(BACKUPS, world, () => []).push(...nodes.map(backUp));
+    return { what: `backups of ${namesOf(nodes)}` };
+  },
+});
+
+/** `recent` was made in the cluster at rest, `earlier` amid the faults. The node is down. */
+type Damage = (recent: Backup, earlier: Backup, dice: Dice) => void;
+
+function restoreData({ node, data, appended }: Backup): void {
+  node.loseDataFile();
+  node.dataDisk.files.restore(data);
+  node.appendDisk.restore(appended);
+}
+
+const DAMAGES: Readonly<Record<string, Damage>> = {
+  'loses its data': ({ node }) => node.loseDataFile(),
+  'gets older data': restoreData,
+  'gets much older data': (_recent, earlier) => restoreData(earlier),
+  'gets an older folder': (recent) => {
+    restoreData(recent);
+    recent.node.disk.files.restore(recent.table);
+  },
+  'gets a shortened file': (recent, _earlier, dice) => {
+    const disk = recent.node.appendDisk;
+    const manifest = latin1(disk.read('appendonlydir/appendonly.aof.manifest') ?? bytesOf(''));
+    const [, name] = [...manifest.matchAll(/^file (\S+) .* type i$/gm)].at(-1) ?? [];
+    const bytes = name === undefined ? null : disk.read(`appendonlydir/${name}`);
+    if (bytes === null) return restoreData(recent);
+    // A start refuses a part of the first seal as damage.
+    const head = /#SEAL.*\r\n/.exec(latin1(bytes));
+    const least = head === null ? 0 : head.index + head[0].length;
+    const length = dice.chance(0.2) ? 0 : dice.between(least, bytes.length);
+    disk.put(`appendonlydir/${name}`, bytes.slice(0, length));
+  },
+};
+
+/** The last phase of a run with the fault {@link VOLUME}. It strikes the shard of this slot, if that has a replica. */
+export function* damageVolume(phases: Phases, slot: number): Story {
+  const world = phases.world as ClusterWorld;
+  if (!world.options.faults.some(({ name }) => name === VOLUME.name)) return;
+  const primary = world.nodes.find((node) => node.isServing && owns(node, slot));
+  const replicas = world.nodes.filter((node) => idOfPrimary(node) === primary?.id);
+  if (primary === undefined || replicas.length === 0) return;
+  phases.enter('drilling');
+  phases.breakAssumption('disk');
+  yield* new VolumeDrill(world, [primary, ...replicas], slot).play();
+}
+
+class VolumeDrill {
+  readonly #world: ClusterWorld;
+  readonly #shard: readonly SimulatedNode[];
+  readonly #slot: number;
+  readonly #key: string;
+  readonly #dice: Dice;
+  /** The length of the value at {@link #key}. */
+  #length = 0;
+
+  constructor(world: ClusterWorld, shard: readonly SimulatedNode[], slot: number) {
+    this.#world = world;
+    this.#shard = shard;
+    this.#slot = slot;
+    this.#key = `volume{${keyForSlot(slot)}}`;
+    this.#dice = world.dice('volume');
+  }
+
+  *play(): Story {
+    const [world, dice] = [this.#world, this.#dice];
+    // The nodes start with their configured settings, which operators may have changed.
+    if (world.options.durable) for (const node of this.#shard) yield* this.#restart(node);
+    yield* this.#write();
+    const victim = dice.chance(0.7) ? this.#primary : dice.pick(this.#shard);
+    const recent = backUp(victim);
+    if (dice.chance(0.3)) yield* this.#restart(victim);
+    yield* this.#write();
+    const backups = (BACKUPS.get(world) ?? []).filter(({ id }) => id === victim.id);
+    const earlier = dice.pick([recent, ...backups.filter(({ node }) => node === victim)]);
+    const [what, damage] = dice.pick(Object.entries(DAMAGES));
+    const others = dice.chance(0.75) ? this.#shard.filter((node) => node !== victim) : [];
+    const isLate = dice.chance(0.4);
+    world.note('drill', `${victim.index} ${what}; ${namesOf(others) || 'no others'} restart`);
+    yield* this.#stop([victim, ...others], dice.chance(0.5));
+    damage(recent, earlier, dice);
+    victim.start();
+    for (const node of others) {
+      const delayMs = timeouts(world, dice, 0.01, 0.5);
+      world.after(delayMs + (isLate ? LATE_TIMEOUTS * this.#timeoutMs : 0), () => node.start());
+    }
+    yield this.#eventually(() => this.#gap());
+    yield* this.#write();
+  }
+
+  get #timeoutMs(): number {
+    return Math.max(1000, this.#world.options.cluster.nodeTimeoutMs);
+  }
+
+  get #primary(): SimulatedNode {
+    return this.#shard.find((node) => node.isUp && owns(node, this.#slot)) ?? this.#shard[0];
+  }
+
+  /** With durable writes, only `appendfsync always` keeps a node a member over a crash. */
+  *#stop(nodes: readonly SimulatedNode[], wantsCrash: boolean): Story {
+    const { durable, appendfsync } = this.#world.options;
+    const crashes = wantsCrash && (!durable || appendfsync === 'always');
+    for (const node of nodes) if (crashes) node.stop('killed', this.#dice);
+    yield this.#eventually(() => {
+      const running = nodes.filter(({ isUp }) => isUp);
+      for (const node of running) node.shutDown(this.#dice, false, appendfsync ? 'nosave' : 'save');
+      return running.length === 0 ? null : `${namesOf(running)} do not stop`;
+    });
+  }
+
+  /** A restart begins another replication history, and often causes a failover. */
+  *#restart(node: SimulatedNode): Story {
+    yield this.#eventually(() => this.#gap());
+    yield* this.#stop([node], false);
+    node.start();
+    yield this.#eventually(() => this.#gap());
+  }
+
+  /** Makes the value longer, and waits until all files have that. SETRANGE can be repeated. */
+  *#write(): Story {
+    const length = this.#length + this.#dice.between(1, 200);
+    const value = 'v'.repeat(length - this.#length);
+    const command = ['SETRANGE', this.#key, `${this.#length}`, value];
+    let isAcknowledged = false;
+    yield this.#eventually(() => {
+      if (isAcknowledged) return null;
+      this.#primary.send([command], (reply) => {
+        isAcknowledged ||= reply === length;
+      });
+      return `node ${this.#primary.index} takes no write`;
+    });
+    this.#length = length;
+    yield this.#eventually(() => this.#gap());
+    if (this.#world.options.appendfsync === undefined) {
+      for (const node of this.#shard) yield (resume) => node.saveData(resume);
+    }
+    yield SEALED_MS;
+    yield this.#eventually(() => this.#gap());
+  }
+
+  /** Why the shard is not whole: each node follows the one primary, is a member, and has the value. */
+  #gap(): Verdict {
+    for (const node of this.#shard) {
+      if (!node.isServing) return `node ${node.index} does not run`;
+      const { durable } = node.server.cluster ?? {};
+      const isLinked = node === this.#primary ? isPrimary(node) : node.replication.isLinkUp;
+      const memberCount = durable?.machine.record?.members.length ?? this.#shard.length;
+      if (!isLinked || durable?.isMember === false || memberCount < this.#shard.length) {
+        return `node ${node.index} has not joined its shard`;
+      }
+      const [database] = node.server.keyspace.databases;
+      const isFound = database.find(this.#slot, bytesOf(this.#key), 0, this.#key.length, 0);
+      const length = isFound ? database.foundEnd - database.foundStart : 0;
+      if (length < this.#length) return `node ${node.index} has ${length} of ${this.#length} bytes`;
+    }
+    return null;
+  }
+
+  #eventually(ask: () => Verdict): Wait {
+    const { options } = this.#world;
+    const boundMs = convergenceBoundMs(options) + replicationBoundMs(options);
+    return { rule: 'V1', withinMs: boundMs + LATE_TIMEOUTS * this.#timeoutMs, ask };
+  }
+}
