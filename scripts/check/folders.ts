@@ -51,6 +51,7 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
       replication: [...BASE, 'clients', 'persistence'],
       migration: [...BASE, 'clients', 'cluster'],
       definitions: [...BASE, 'cluster'],
+      copies: [...BASE, 'cluster', 'persistence', 'replication'],
       durable: [...BASE, 'cluster', 'persistence', 'replication', 'migration'],
     },
   ],

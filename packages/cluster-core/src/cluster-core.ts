@@ -249,14 +249,19 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   }
 
   /**
-   * To be called after {@link dataLoaded} if the data may lack the last writes before a crash. A
-   * primary then serves nothing until it knows that no replica is ahead of it, and steps down if one is.
+   * To be called after {@link dataLoaded} if the data may lack writes. A primary then serves nothing
+   * until it knows that no replica is ahead of it, and steps down if one is. `offset` replaces its own
+   * offset in that comparison, and `waitMs` the limit of a node timeout and 3 s.
    */
-  dataMayBeBehind(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
+  dataMayBeBehind(
+    nowMs: Millis,
+    effects: EffectSink<ClusterEffect>,
+    given: { readonly offset?: number; readonly waitMs?: number } = {},
+  ): void {
     const { recoverySilence, nodeTimeoutMs } = this.#options;
     if (!recoverySilence || this.hasSteppedDown || !mayHaveReplicas(this.topology)) return;
-    const waitMs = comparisonWaitMs(nodeTimeoutMs);
-    this.#gossip.compareOffsets(nowMs + waitMs);
+    const waitMs = given.waitMs ?? comparisonWaitMs(nodeTimeoutMs);
+    this.#gossip.compareOffsets(nowMs + waitMs, given.offset);
     effects.push({ kind: 'notice', notice: { kind: 'dataMayBeBehind', waitMs } });
   }
 

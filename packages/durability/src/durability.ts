@@ -342,6 +342,20 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     if (this.#leader !== null) this.#leader.wantsOff = true;
   }
 
+  /**
+   * Whether a replica is a member, or may become one again by {@link readmit}. The caller knows that this node has not changed the data
+   * since it began to lead. @internal
+   */
+  vouchesFor(member: Member): boolean {
+    const { record } = this;
+    return (record !== null && hasMember(record, member)) || !!this.#leader?.hasInherited(member);
+  }
+
+  /** Proposes such a replica as a member, unless it is one or another proposal is under way. @internal */
+  readmit(member: Member): void {
+    this.#leader?.readmit(member);
+  }
+
   /** A replica knows this term of the shard. A leader with a lower one has to win a new term before that replica follows it. */
   noteTerm(term: number): void {
     if (this.#leader !== null && term > this.#leader.term) this.#leader.isDeposed = true;

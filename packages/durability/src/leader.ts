@@ -10,7 +10,14 @@ import { Followers } from './followers.ts';
 import { chooseKeepers } from './keeper-choice.ts';
 import { PROBE_MS, RETRY_MS } from './limits.ts';
 import { Moves } from './moves.ts';
-import { hasQuorum, isNewer, keepersOf, type Member, type ShardRecord } from './record.ts';
+import {
+  hasMember,
+  hasQuorum,
+  isNewer,
+  keepersOf,
+  type Member,
+  type ShardRecord,
+} from './record.ts';
 import { RollCall } from './roll-call.ts';
 
 export class Leader {
@@ -24,6 +31,7 @@ export class Leader {
   isDeposed = false;
   wantsOff = false;
   readonly #context: Context;
+  readonly #first: ShardRecord;
   /** The latest answer of each node in this term. */
   readonly #answers = new Map<string, Register>();
   readonly #rollCall: RollCall;
@@ -32,6 +40,7 @@ export class Leader {
 
   constructor(context: Context, first: ShardRecord) {
     this.#context = context;
+    this.#first = first;
     this.term = first.term;
     this.followers = new Followers(context);
     this.moves = new Moves(context, this);
@@ -95,6 +104,24 @@ export class Leader {
       }
     }
     this.#send(record ?? chosen);
+  }
+
+  /** Whether this was a member when the term began, with the slots of today. Until the first write it has all acknowledged ones. */
+  hasInherited(member: Member): boolean {
+    const { record } = this;
+    const first = this.#first;
+    const isSame =
+      record?.phase === 'on' && first.phase === 'on' && record.slots.equals(first.slots);
+    return isSame && record.move === null && this.moves.isIdle && hasMember(first, member);
+  }
+
+  /** Takes back a member that was only dropped for being away, so that its copy can be elected. */
+  readmit(member: Member): void {
+    const { record } = this;
+    if (record === null || this.proposal !== null) return;
+    if (hasMember(record, member) || !this.hasInherited(member)) return;
+    const members = [...record.members.filter(({ node }) => node !== member.node), member];
+    this.#propose({ ...record, members, formerKeepers: [], version: record.version + 1 });
   }
 
   #propose(record: ShardRecord): void {

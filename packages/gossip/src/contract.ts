@@ -141,6 +141,10 @@ export interface GossipFacts {
   hasDurableWrites?(): boolean;
   /** Whether a closed link is opened again at once, to learn if the port refuses. Default: false. */
   probesClosedLinks?(): boolean;
+  /** Whether a primary that compares offsets has to wait for this node. Default, and null: until it has reported an offset above 0. */
+  awaitsOffsetOf?(node: NodeIndex): boolean | null;
+  /** Whether this primary may step down for a replica that is ahead. Default: true. */
+  yieldsTo?(replica: NodeIndex): boolean;
 }
 
 /**

@@ -128,8 +128,8 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   }
 
   /** Makes this primary wait for the offsets of its replicas, and step down if one is ahead: see offset-comparison.ts. */
-  compareOffsets(untilMs: Millis): void {
-    compareOffsets(this.#context, untilMs);
+  compareOffsets(untilMs: Millis, offset?: number): void {
+    compareOffsets(this.#context, untilMs, offset);
   }
 
   /**

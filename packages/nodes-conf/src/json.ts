@@ -19,13 +19,14 @@ export interface NodesConfJson {
   readonly wasReset?: boolean;
   readonly handovers?: readonly { readonly targetId: string; readonly slots: string }[];
   readonly durable?: string;
+  readonly stoppedAt?: string;
 }
 
 /** The configuration as a value that JSON can hold. */
 export function nodesConfToJson(conf: NodesConf): NodesConfJson {
   if (!Array.isArray(conf?.nodes)) throw wrongType('a configuration', 'a NodesConf', conf);
   const nodes = conf.nodes.map((node) => ({ ...node, slots: node.slots.toString() }));
-  const { currentEpoch, lastVoteEpoch, wasReset, durable } = conf;
+  const { currentEpoch, lastVoteEpoch, wasReset, durable, stoppedAt } = conf;
   const handovers = conf.handovers?.map((one) => ({ ...one, slots: one.slots.toString() }));
   return {
     nodes,
@@ -34,6 +35,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     ...(wasReset && { wasReset }),
     ...(handovers && { handovers }),
     ...(durable && { durable }),
+    ...(stoppedAt && { stoppedAt }),
   };
 }
 
@@ -52,6 +54,7 @@ export function nodesConfFromJson(value: unknown): NodesConf {
       handovers: list(handover)(fields.get('handovers'), 'handovers'),
     }),
     ...(fields.has('durable') && { durable: text(fields.get('durable'), 'durable') }),
+    ...(fields.has('stoppedAt') && { stoppedAt: text(fields.get('stoppedAt'), 'stoppedAt') }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);

@@ -20,6 +20,8 @@ export interface NodesConf {
   readonly handovers?: readonly Handover[];
   /** What the node stores about shards with durable writes, as one word that the server reads. Missing: nothing. */
   readonly durable?: string;
+  /** The replication position at which a primary was stopped in good order, as one word that the server reads. Missing: it was not. */
+  readonly stoppedAt?: string;
 }
 
 /** A slot on its way to or from another node. */

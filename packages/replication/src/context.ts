@@ -27,7 +27,7 @@ export class Context {
     this.options = options;
     this.random = random;
     this.nowMs = nowMs;
-    this.history = new History(random, options.logBuffers);
+    this.history = new History(random, options.logBuffers, options.stampId);
   }
 
   begin(nowMs: Millis, effects: EffectSink<ReplicationEffect>): void {

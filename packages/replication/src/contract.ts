@@ -243,6 +243,8 @@ export interface ParkedBlock {
 
 /** The options, each with its directive. They may be replaced while the node runs. */
 export interface ReplicationOptions {
+  /** Makes the id of a new history out of 40 random hex digits. It has to stay unique. Read once, at the start. */
+  readonly stampId?: (randomId: string) => string;
   /** Allocates the blocks of the log. `queuedBytes` is what it holds beyond the backlog. Read once, at the start. */
   readonly logBuffers?: {
     allocate(length: number, queuedBytes: number): Uint8Array;

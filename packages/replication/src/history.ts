@@ -60,14 +60,18 @@ export class History {
   /** The database that the stream has selected at its end. */
   db: number = NO_DB;
   log: StreamLog | null = null;
-  readonly #random: Random;
+  readonly #newId: () => string;
   #offset = 0;
   readonly #logBuffers: ReplicationOptions['logBuffers'];
 
-  constructor(random: Random, logBuffers?: ReplicationOptions['logBuffers']) {
+  constructor(
+    random: Random,
+    logBuffers?: ReplicationOptions['logBuffers'],
+    stampId = (id: string): string => id,
+  ) {
     this.#logBuffers = logBuffers;
-    this.#random = random;
-    this.id = randomId(random);
+    this.#newId = () => stampId(randomId(random));
+    this.id = this.#newId();
   }
 
   /** How many bytes the history has (master_repl_offset). */
@@ -100,7 +104,7 @@ export class History {
   }
 
   #startAnew(): void {
-    this.id = randomId(this.#random);
+    this.id = this.#newId();
     this.secondId = NO_ID;
     this.secondOffset = -1;
   }
@@ -109,7 +113,7 @@ export class History {
   promote(): void {
     this.secondId = this.id;
     this.secondOffset = this.offset + 1;
-    this.id = randomId(this.#random);
+    this.id = this.#newId();
     this.db = NO_DB;
   }
 

@@ -6,6 +6,7 @@ import { busPortOf } from './cluster/cluster-options.ts';
 import { CutOffPrimary } from './cluster/cut-off-primary.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
+import { CopyGuard, type CopyGuardParts } from './copies/copy-guard.ts';
 import { DefinitionSync, type DefinitionSyncParts } from './definitions/definition-sync.ts';
 import { DurableShard } from './durable/durable-shard.ts';
 import type { DurableParts } from './durable/parts.ts';
@@ -30,8 +31,11 @@ interface ClusterSurroundings {
 }
 
 /** The one place where features of the cluster plug in. @throws StartError */
-function addFeatures(parts: DurableParts & DefinitionSyncParts): void {
+function addFeatures(parts: CopyGuardParts & DurableParts & DefinitionSyncParts): void {
   const { cluster } = parts;
+  const copies = cluster.features.add(new CopyGuard(parts));
+  cluster.copies = copies;
+  parts.server.replication.copies = copies;
   cluster.durable = cluster.features.add(new DurableShard(parts));
   cluster.cutOff = cluster.features.add(new CutOffPrimary(parts));
   const definitions = cluster.features.add(new DefinitionSync(parts));
@@ -95,6 +99,8 @@ export function openCluster(
         isMember: () => server.cluster?.durable?.isMember ?? null,
         probesClosedLinks: () => (server.cluster?.durable?.machine.liveRecords.length ?? 0) > 0,
         hasDurableWrites: () => server.cluster?.durable?.holdsReplies ?? false,
+        awaitsOffsetOf: (node) => server.cluster?.copies?.awaitsOffsetOf(node) ?? null,
+        yieldsTo: (replica) => server.cluster?.copies?.yieldsTo(replica) ?? true,
       },
       electionPolicy,
       instruments,

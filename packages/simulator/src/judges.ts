@@ -9,6 +9,7 @@ import { DurableRun } from './durable-writes/durable-run.ts';
 import { DURABLE_RULES } from './durable-writes/invariants.ts';
 import { durableFault, forDurable, withDurableRows } from './durable-writes/settings.ts';
 import type { Fault } from './faults/fault.ts';
+import { VOLUME_RULES } from './faults/volumes.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { CLIENT_VIEW_RULES } from './judge/rules.ts';
 import type { ActorSetting, Judge, SimulationOptions } from './options.ts';
@@ -62,14 +63,14 @@ export const JUDGES: Readonly<Record<Judge, JudgeEntry>> = {
     start: (world) => new ClientRun(withServers(world)),
   },
   disk: {
-    rules: DISK_RULES,
+    rules: { ...DISK_RULES, ...VOLUME_RULES },
     tables: withDiskRows,
     settings: forDisk,
     drawFault: diskFault,
     start: (world) => new DiskRun(withServers(world)),
   },
   durable: {
-    rules: DURABLE_RULES,
+    rules: { ...DURABLE_RULES, ...VOLUME_RULES },
     tables: withDurableRows,
     settings: forDurable,
     drawFault: durableFault,

@@ -44,6 +44,7 @@ import { secretRandom } from '../runtime/random.ts';
 import { RepeatFilter } from '../runtime/repeat-filter.ts';
 import type { Stage, Turn } from '../runtime/turn.ts';
 import { clusterOptions } from './cluster-options.ts';
+import type { CopiesPort } from './copies-port.ts';
 import { Departure } from './departure.ts';
 import { EventFeed } from './event-feed.ts';
 import { Features, MODULE_ID } from './features.ts';
@@ -112,6 +113,7 @@ export class ClusterNode implements ClusterPort, Stage {
   definitions: DefinitionsPort | null = null;
   durable: DurableWrites | null = null;
   cutOff: CutOffPort | null = null;
+  copies: CopiesPort | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
@@ -225,7 +227,13 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#earlyRoles = null;
     for (const effect of early) this.#parts.role(effect);
     this.core.dataLoaded(nowMs, isMissing, this.#outbox);
-    if (mayBeBehind) this.core.dataMayBeBehind(nowMs, this.#outbox);
+    if (mayBeBehind) this.compareCopies({});
+    this.#schedule();
+  }
+
+  /** See `ClusterCore.dataMayBeBehind`. */
+  compareCopies(given: Parameters<ClusterCore['dataMayBeBehind']>[2]): void {
+    this.core.dataMayBeBehind(this.#parts.clocks.clusterNow(), this.#outbox, given);
     this.#schedule();
   }
 

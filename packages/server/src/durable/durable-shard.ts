@@ -339,7 +339,9 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     if (holdsReplies) this.waits.advance();
     const wasAside = this.#standsAside;
     this.#standsAside = holdsReplies && role === 'outsider' && this.#facts.slots().count > 0;
-    const decides = wasAside || this.#standsAside || record?.phase === 'on';
+    // A member may have stepped down for a better copy.
+    const isSure = record?.phase === 'on' && !cluster.copies?.isInDoubt;
+    const decides = wasAside || this.#standsAside || isSure;
     if (decides && this.#standsAside !== cluster.core.hasSteppedDown) {
       cluster.standAside(this.#standsAside);
     }
@@ -409,6 +411,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
       this.#parts.log.warning(
         'Durable writes: an operator accepts the loss of what this node lacks',
       );
+      if (orphans.length === 0) this.#parts.cluster.copies?.trust();
     }
     if (orphans.length > 0) for (const one of orphans) machine.giveUp(one, newDataId(this.#parts));
     else if (order === 'off') machine.end();

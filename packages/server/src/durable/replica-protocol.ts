@@ -1,6 +1,6 @@
 // What the mode adds to replication, on both sides:
 //
-//   REPLCONF durable <shard>/<term>                      in the handshake. Only the leader of that shard accepts it, and only with that
+//   REPLCONF durable <shard>/<term>/<data id>            in the handshake. Only the leader of that shard accepts it, and only with that
 //                                                        term or a later one. So a replica never discards data for older ones.
 //   REPLCONF ACK ... MEMBER <data id>/<term>/<offset>    what the replica acknowledges as a member.
 
@@ -49,7 +49,7 @@ export class ReplicaProtocol implements Membership {
 
   get demand(): string {
     const { record, termMin } = this.#owner.machine;
-    return `${record?.shard}/${termMin}`;
+    return `${record?.shard}/${termMin}/${this.#identity.id}`;
   }
 
   get isEager(): boolean {

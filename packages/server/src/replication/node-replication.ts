@@ -30,7 +30,7 @@ import type { NodeReplicationParts } from './replication-parts.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import { StreamFiles } from './stream-files.ts';
 import { Upstream } from './upstream.ts';
-import { historyInRefusal, refusalOfReplicas } from './withheld-data.ts';
+import { historyInRefusal } from './withheld-data.ts';
 
 /** A replica that was dropped for one of these does not read, so output for it would wait for ever. */
 const STUCK: ReadonlySet<ReplicaDrop> = new Set([
@@ -53,6 +53,15 @@ interface FollowOptions {
   readonly promotes?: boolean;
 }
 
+/** What the guard of better copies adds to replication in a cluster. */
+interface CopyRules extends Pick<DurableReplication, 'intercept'> {
+  /** This replica must not ask its primary for data yet. */
+  readonly holdsLink: boolean;
+  stamp(randomId: string): string;
+  historyToSave(known: SavedHistory | null): SavedHistory | null;
+  refused(reply: string): void;
+}
+
 /** Where commands append their changes. */
 class Feed implements ReplicationFeed {
   isActive = false;
@@ -70,6 +79,7 @@ class Feed implements ReplicationFeed {
 export class NodeReplication implements ReplicationPort, Stage {
   readonly feed: Feed;
   readonly failover: Failover;
+  copies: CopyRules | null = null;
   role: 'primary' | 'replica' = 'primary';
   isLinkUp = false;
   isTorn = false;
@@ -88,8 +98,6 @@ export class NodeReplication implements ReplicationPort, Stage {
   #processor!: CommandProcessor;
   /** A snapshot that begins when the script that is paused is over; 0 = none. */
   #awaitedSnapshot = 0;
-  /** The history of the data with which this server has started. */
-  #loadedHistory: SavedHistory | null = null;
   /** The history that the present primary has named when it refused this replica. */
   #primaryHistoryId: string | null = null;
   readonly #effects: ReplicationEffect[] = [];
@@ -104,7 +112,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   #isGrouping = false;
   #membership: DurableReplication | null = null;
   readonly #tick = () => {
-    this.#input({ kind: 'tick' });
+    if (!this.copies?.holdsLink) this.#input({ kind: 'tick' });
     this.failover.check();
   };
 
@@ -160,6 +168,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   #newMachine(saved: SavedHistory | null, startsAsReplica: boolean): Replication {
     const { config, random, clocks } = this.#parts;
     const options = replicationOptions(config, this.#parts, this.#streamFiles);
+    Object.assign(options, { stampId: (id: string) => this.copies?.stamp(id) ?? id });
     return new Replication({ options, random, nowMs: clocks.clusterNow(), saved, startsAsReplica });
   }
 
@@ -174,7 +183,6 @@ export class NodeReplication implements ReplicationPort, Stage {
   start(saved: SavedHistory | null, startsAsReplica: boolean): void {
     this.#machine = this.#newMachine(saved, startsAsReplica);
     this.#machine.membership = this.#membership;
-    this.#loadedHistory = saved;
     this.#awaitsPrimary = startsAsReplica;
     this.refresh();
     this.#parts.heartbeat.add('looking after replication', this.#tick);
@@ -289,6 +297,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     } else if (kind === 'partialSyncAccepted') this.#processor.moves.openSlots.closeAll();
     if (notice.kind === 'linkDropped' && notice.why === 'retryLater') {
       this.#primaryHistoryId = historyInRefusal(notice.reply);
+      this.copies?.refused(notice.reply);
     }
     const [level, line] = wordReplication(notice, (client) => this.#replicas.name(client));
     log[level](line);
@@ -432,10 +441,8 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   savedHistory(): SavedHistory | null {
-    // No replica knows the new id of a primary that withholds its data. After another crash they must still recognize its history.
-    const loaded = this.#loadedHistory;
-    if (this.#parts.withholdsData() && loaded?.offset === this.offset) return loaded;
-    return this.#machine.savedHistory();
+    const known = this.#machine.savedHistory();
+    return this.copies === null ? known : this.copies.historyToSave(known);
   }
 
   replicasAt(offset: number): number {
@@ -467,11 +474,7 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   replicaCommand(session: Session, args: Arguments): void {
     if (this.#identities.answer(session, args)) return;
-    // Acknowledgements on a running stream are accepted: they are not answered anyway.
-    if (this.#parts.withholdsData() && !this.#replicas.has(session.id)) {
-      session.reply.error(refusalOfReplicas(this.#loadedHistory?.id ?? null));
-      return;
-    }
+    if (!session.isReplica && this.copies?.intercept(session, args)) return;
     if (this.#membership?.intercept(session, args)) return;
     this.#replicas.add(session);
     this.#input({

@@ -30,8 +30,6 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly dataReplaced: () => void;
   /** The data file, absolute. */
   readonly dataPath: () => string;
-  /** Whether this primary may have less data than its replicas, which must keep theirs. */
-  readonly withholdsData: () => boolean;
   /** An id for the session of the primary's stream, among those of the clients. */
   readonly nextClientId: () => number;
   readonly watcher: DataWatcher | null;

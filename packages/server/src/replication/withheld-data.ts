@@ -1,11 +1,11 @@
 // What a primary answers replicas while it withholds its data (`ClusterCore.withholdsData`): they keep theirs and try again later.
 //
-// The answer names the history of the data that the primary has loaded. A replica that has restarted too cannot know otherwise whether
+// The answer names the replica's history if that is the one that the primary has loaded, or a later one. A replica that has restarted too cannot know otherwise whether
 // its offset is comparable with the primary's: its data may stem from an earlier primary. Other servers only read the word LOADING.
 
 const LOADING = 'LOADING Redis is loading the dataset in memory';
 
-/** `historyId`: null if the primary has no data, or does not know their history. */
+/** `historyId`: null if the replica's offset is not comparable. */
 export function refusalOfReplicas(historyId: string | null): string {
   return historyId === null ? LOADING : `${LOADING} (history ${historyId})`;
 }

@@ -1,6 +1,7 @@
 // What a seed decides in a run with durable writes. Such runs are short, and most of their faults aim at one shard.
 
 import type { Fault } from '../faults/fault.ts';
+import { VOLUME } from '../faults/volumes.ts';
 import { LASTING_FAULTS, mayPrecede } from '../lasting/faults.ts';
 import type { ActorSetting, SimulationOptions } from '../options.ts';
 import { type Dice, stream } from '../random.ts';
@@ -49,6 +50,7 @@ export function withDurableRows(registry: Registry): Registry {
       ...REFUSALS,
       ...HARDWARE_FAULTS,
       MOVE_AMBUSH,
+      VOLUME,
       ...LASTING_FAULTS,
     ],
     operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS],
@@ -93,6 +95,7 @@ export function forDurable(
     ...some('refusals', REFUSALS, 0, 2),
     ...some('hardware', HARDWARE_FAULTS, 0, 1),
     ...(hasMoves && moves.chance(0.7) ? [MOVE_AMBUSH] : []),
+    ...(draw('volume').chance(0.2) ? [VOLUME] : []),
     ...(isLasting ? some('lasting faults', LASTING_FAULTS, 1, 3) : []),
   ];
   const others = operators.map(({ name }) => name).filter((name) => !ACTIONS.includes(name));
