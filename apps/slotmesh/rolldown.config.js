@@ -5,10 +5,18 @@ import { resolve } from 'node:path';
 import { defineConfig } from 'rolldown';
 import { asciiOnly } from '../../scripts/bundle/ascii-only.mjs';
 import { licences } from '../../scripts/bundle/licences.mjs';
+import { oneEntryOnly } from '../../scripts/bundle/one-entry-only.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
 const GLOBALS = 'dist/in-process/globals.js';
 const globalNames = Object.keys(await import(`./${GLOBALS}`));
+
+/** `open` refuses cluster mode, which is a sixth of the server. */
+const CLUSTER_MODE = {
+  module: resolve('../../packages/server/dist/open-cluster.js'),
+  name: 'openCluster',
+  entry: resolve('dist/testing/index.js'),
+};
 
 const common = {
   platform: 'node',
@@ -34,7 +42,7 @@ function library(format, dir, testing) {
   return {
     ...common,
     input: { index: 'dist/index.js', [testing]: 'dist/testing/index.js' },
-    plugins: [...common.plugins, asciiOnly()],
+    plugins: [...common.plugins, asciiOnly(), oneEntryOnly(CLUSTER_MODE)],
     // It starts its workers by a path in its own package.
     external: ['@slotmesh/proxy'],
     transform: { inject },
