@@ -10,6 +10,7 @@ import { linkPackages, PROJECTS, toolsOf, writeExamples } from '../../../scripts
 import { capture, root } from '../../../scripts/lib/run.mjs';
 import { needProgram } from '../../../scripts/testing/installed.ts';
 import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { describeBundlers } from './bundlers/suite.ts';
 import { ask } from './support/ask.ts';
 import { endAll, Program } from './support/program.ts';
 
@@ -157,4 +158,6 @@ describe.each([
     const program = [join(folder, 'run.mjs'), JSON.stringify(examples)];
     expect(await run(project, process.execPath, ...program)).toBe('example\n');
   });
+
+  if (way === 'tarball') describeBundlers(project);
 });
