@@ -830,6 +830,9 @@ importers:
       '@slotmesh/memory-host':
         specifier: workspace:^
         version: link:../memory-host
+      '@slotmesh/migration':
+        specifier: workspace:^
+        version: link:../migration
       '@slotmesh/nodes-conf':
         specifier: workspace:^
         version: link:../nodes-conf

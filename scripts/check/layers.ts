@@ -118,6 +118,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         ...['cluster-core', 'resp', 'command-table', 'replication', 'server', 'memory-host'],
         'json',
         'durability',
+        'migration',
       ],
       pure: true,
       // Recordings are files for other tools as well, so they are in a format that those can read.

@@ -19,6 +19,7 @@ import { REPLICATION } from './replication.ts';
 import { SERVER } from './server.ts';
 import { STORAGE } from './storage.ts';
 import { STRANGERS } from './strangers.ts';
+import { TOOL } from './tool.ts';
 
 export const MUTANTS: readonly Mutant[] = [
   ...FAILURES,
@@ -37,6 +38,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...APPEND_ONLY,
   ...DEFINITIONS,
   ...DURABLE,
+  ...TOOL,
   ...CONFIGURATION,
   ...BESIDE_EXEMPTIONS,
 ];

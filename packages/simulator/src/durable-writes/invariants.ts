@@ -121,6 +121,8 @@ export const DURABLE_RULES = {
   N6: 'A member stays one over a clean stop, and under appendfsync always over a crash',
   N11: 'A lasting fault of a primary causes one failover, and one broken link causes none',
   N12: 'While a member and a majority of its keepers work, clients are served within the stated bound, whatever stays broken',
+  N13: 'The cluster tool takes no node from a serving shard that needs it as a keeper or as a replica',
+  N14: 'The cluster tool founds no second cluster',
 } as const;
 
 export type DurableRule = keyof typeof DURABLE_RULES;

@@ -13,6 +13,7 @@ import { DURABLE_INVARIANTS } from './invariants.ts';
 import { MOVE_SLOTS } from './moves.ts';
 import { DURABLE_OPERATORS } from './operators.ts';
 import { REFUSALS } from './refusals.ts';
+import { TOOL } from './tool.ts';
 
 /** The faults last for this many node timeouts. */
 const FAULTY_TIMEOUTS = 5;
@@ -31,6 +32,8 @@ const SHAPES = [
 const MOVES_CHANCE = 0.7;
 /** Of the runs in which the first shard has a replica. */
 const LASTING_CHANCE = 0.4;
+/** Of the runs without lasting faults. */
+const TOOL_CHANCE = 0.25;
 /** They leave the cluster's shape and the mode as they are, so they may precede lasting faults. */
 const MILD_ACTIONS = ['failover', 'shutdown', 'upkeep'];
 const ACTIONS = [
@@ -53,7 +56,7 @@ export function withDurableRows(registry: Registry): Registry {
       VOLUME,
       ...LASTING_FAULTS,
     ],
-    operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS],
+    operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS, TOOL],
     invariants: [...registry.invariants, ...DURABLE_INVARIANTS],
   };
 }
@@ -98,10 +101,13 @@ export function forDurable(
     ...(draw('volume').chance(0.2) ? [VOLUME] : []),
     ...(isLasting ? some('lasting faults', LASTING_FAULTS, 1, 3) : []),
   ];
-  const others = operators.map(({ name }) => name).filter((name) => !ACTIONS.includes(name));
+  const others = operators
+    .map(({ name }) => name)
+    .filter((name) => !ACTIONS.includes(name) && name !== TOOL.name);
   const actions = [
     ...some('actions', ACTIONS, 0, 3),
     ...(hasMoves ? [MOVE_SLOTS.name] : []),
+    ...(draw('tool').chance(TOOL_CHANCE) ? [TOOL.name] : []),
     ...(dice.chance(0.4) ? some('other actions', others, 1, 3) : []),
   ].filter((name) => !isLasting || MILD_ACTIONS.includes(name));
   const meanMs = dice.logarithmic(0.3, 20);
