@@ -29,7 +29,9 @@ export class Rivals {
     const known = this.#bid;
     const hasWon = accepted.term === term;
     if (known?.shard === accepted.shard) {
-      const isNews = term === known.term ? hasWon && !known.hasWon : term > known.term;
+      // Two members that bid for one term outbid each other, and would try again in step. The smaller id goes first.
+      const isAhead = !known.hasWon && (hasWon || node < known.node);
+      const isNews = term === known.term ? isAhead : term > known.term;
       if (!isNews) return;
     }
     this.#bid = { shard: accepted.shard, term, node, hasWon, sinceMs: this.#context.nowMs };

@@ -482,11 +482,12 @@ const ROWS: readonly Row[] = [
     ],
     options: lasting('lasting-split'),
     foundBy: ['N12'],
-    seedsMean: 6,
+    seedsMean: 10,
   },
   {
     name: 'lease-stays-waived',
-    breaks: 'A primary needs no lease once it knows a shard with durable writes, even another one.',
+    breaks:
+      'A primary takes writes without the lease while durable writes are starting, or off again.',
     edits: [
       {
         file: `${SERVER}/durable-shard.ts`,
@@ -494,7 +495,10 @@ const ROWS: readonly Row[] = [
         replace: 'cluster.followKeepers(true,',
       },
     ],
-    options: runs('pause', 'partition'),
+    options: {
+      ...runs('paused-primary', 'lost-primary'),
+      operators: { actions: ['off-and-on'], everyMs: 500, stepMs: 1000, interruption: 0 },
+    },
     foundBy: ['A10', 'A11'],
     seedsMean: 4,
   },
