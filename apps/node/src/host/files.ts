@@ -33,6 +33,7 @@ import { WriterFence } from './writer-fence.ts';
 const readSome = promisify(read);
 const writeSome = promisify(write);
 
+/** The files of this machine, as a server uses them. Writes fail once another writer has taken a lock of these. */
 export class NodeFiles implements HostFiles {
   readonly #fence = new WriterFence();
   readonly folders: HostFolders;

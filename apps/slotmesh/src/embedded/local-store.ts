@@ -87,7 +87,11 @@ export class LocalStore implements Store {
 
   get directives(): Directives {
     const { config } = this.node.server;
-    return Object.fromEntries([...this.#setNames].map((name) => [name, config.text(name)]));
+    const names = new Set(this.#setNames);
+    // REPLICAOF changes it without CONFIG SET, and a start refuses the empty value.
+    if (config.text('replicaof') === '') names.delete('replicaof');
+    else names.add('replicaof');
+    return Object.fromEntries([...names].map((name) => [name, config.text(name)]));
   }
 
   /** How long `close` waits for earlier calls. */

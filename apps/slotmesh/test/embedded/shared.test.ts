@@ -116,6 +116,16 @@ it('keeps the config, the password and a chosen port for a holder that has given
   for (const one of [port, db.port]) await expect(ask(one, 'PING')).rejects.toThrow('NOAUTH');
 });
 
+it('stays a primary after REPLICAOF NO ONE', async () => {
+  const primary = await open();
+  onTestFinished(() => primary.close());
+  const holder = await share('role', { config: { replicaof: `${primary.host} ${primary.port}` } });
+  const db = await share('role');
+  await db.call('REPLICAOF', 'NO', 'ONE');
+  await holder.close();
+  expect(await db.call('SET', 'a', 1)).toBe('OK');
+});
+
 it('closes a connection whose user the next holder lacks', async () => {
   const holder = await share('user');
   const db = await share('user');

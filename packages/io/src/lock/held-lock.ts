@@ -38,6 +38,7 @@ const UNFINISHED_MS_MAX = 60_000;
 
 const lockPathOf = (path: string): string => `${stemOf(path)}.lock`;
 
+/** The lock behind `FileLock`. It can have several names, and shows its word. */
 export class HeldLock {
   /** Unique for each time that a lock is taken. */
   readonly word: string;
