@@ -2,25 +2,27 @@
 
 import type { Millis } from '@slotmesh/machine';
 import { MemberError } from './errors.ts';
-import type { Founding } from './roster/founding.ts';
+import { FOUNDING_WAIT_MS, type Founding } from './roster/founding.ts';
 import type { Message } from './roster/messages.ts';
 import { entryOf, formatAddress, majorityOf, type Roster } from './roster/roster.ts';
 
 type Trouble = readonly [code: MemberError['code'], message: string];
+/** `isFounding`: another process may be about to found the cluster. */
+type State = readonly [...Trouble, isFounding?: boolean];
 
 const INCIDENT_PAUSE_MS = 60_000;
 /** A newcomer has to outwait the eviction of the member that it replaces, which is no reason to warn. */
 const NOT_READY_TIMEOUTS = 4;
 
 /** What keeps a process without a roster from getting one. */
-export function findJoinTrouble(founding: Founding, unanswered: readonly string[]): Trouble | null {
+export function findJoinTrouble(founding: Founding, unanswered: readonly string[]): State | null {
   if (founding.isImminent) return null;
   let reason = 'its seeds answer, but are not members of its cluster yet';
   if (unanswered.length > 0)
     reason = `no answer from ${unanswered.join(', ')}. Check the addresses, and that all members have the same secret`;
   else if (founding.missing > 0)
     reason = `it has found no cluster, and the option expect asks for ${founding.missing} more to found one`;
-  return ['WAITING_FOR_SEEDS', `This member has not joined: ${reason}.`];
+  return ['WAITING_FOR_SEEDS', `This member has not joined: ${reason}.`, unanswered.length === 0];
 }
 
 /** For a message from another cluster, or from a process that wants to join another. */
@@ -61,19 +63,23 @@ export class Warnings {
   readonly #warn: (warning: MemberError) => void;
   readonly #incidentsMs = new Map<string, Millis>();
   #state: string | undefined;
-  #stateDueMs: Millis = 0;
+  /** Infinity once the state has been reported. */
+  #stateSinceMs: Millis = 0;
 
   constructor(warn: (warning: MemberError) => void) {
     this.#warn = warn;
   }
 
-  noteState(nowMs: Millis, trouble: Trouble | null, timeoutMs: number): void {
-    const graceMs = timeoutMs * (trouble?.[0] === 'NOT_READY' ? NOT_READY_TIMEOUTS : 1);
-    if (trouble?.[0] !== this.#state) this.#stateDueMs = nowMs + graceMs;
-    this.#state = trouble?.[0];
-    if (trouble === null || nowMs < this.#stateDueMs) return;
-    this.#stateDueMs = Number.POSITIVE_INFINITY;
-    this.#warn(new MemberError(...trouble));
+  noteState(nowMs: Millis, state: State | null, timeoutMs: number): void {
+    if (state?.[0] !== this.#state) this.#stateSinceMs = nowMs;
+    this.#state = state?.[0];
+    if (state === null) return;
+    const [code, message, isFounding] = state;
+    const timeouts = code === 'NOT_READY' ? NOT_READY_TIMEOUTS : 1;
+    const graceMs = timeouts * timeoutMs + (isFounding ? FOUNDING_WAIT_MS : 0);
+    if (nowMs - this.#stateSinceMs < graceMs) return;
+    this.#stateSinceMs = Number.POSITIVE_INFINITY;
+    this.#warn(new MemberError(code, message));
   }
 
   noteIncident(nowMs: Millis, [code, message]: Trouble, cause?: unknown): void {

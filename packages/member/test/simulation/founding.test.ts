@@ -32,6 +32,13 @@ it.each([BALANCER, HEADLESS])('waits for the expected founders behind a %s servi
   expect(seatsAtReady).toEqual([3, 3, 3]);
 });
 
+it('no founder warns during the wait', () => {
+  const world = new World(1);
+  const all = [0, 1, 2].map(() => world.add([0, 1, 2], NO_STORE));
+  world.settle();
+  expect(all.flatMap(warningsOf)).toEqual([]);
+});
+
 it('joins although its first 20 calls of a balancer return to itself', () => {
   const world = formed(3);
   let calls = 0;
