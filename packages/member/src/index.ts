@@ -19,5 +19,5 @@ export type { Merge } from './data/offers.ts';
 export { MemberError } from './errors.ts';
 export { joinCluster } from './node/join.ts';
 export type { Member, MemberEvents } from './node/member.ts';
-export type { MemberOptions, MemberRequest } from './options.ts';
+export type { MemberOptions, MemberRequest } from './node/options.ts';
 export type { MemberInfo, SlotsChange } from './view.ts';

@@ -6,12 +6,12 @@ import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
 import { MemberError } from '../errors.ts';
 import { MemberCore } from '../member-core.ts';
 import type { Handler, Incoming } from '../messaging/responder.ts';
-import { type MemberOptions, readOptions, type Settings } from '../options.ts';
 import { FOUNDING_WAIT_MS } from '../roster/founding.ts';
 import { infoOf, type MemberEvent, type MemberInfo } from '../view.ts';
 import { type Folder, openFolder } from './folder.ts';
 import type { Member, MemberEvents } from './member.ts';
 import { listen, nodeHost } from './node-host.ts';
+import { type MemberOptions, readOptions, type Settings } from './options.ts';
 
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 /** The default time of a request, in node timeouts. It outlasts a failover. */

@@ -15,8 +15,8 @@ import {
 } from '@slotmesh/io';
 import { Connection } from '@slotmesh/io/internal';
 import type { MemberHost } from '../host.ts';
-import type { Settings } from '../options.ts';
 import { type Folder, saveState } from './folder.ts';
+import type { Settings } from './options.ts';
 
 export function nodeHost({ secret, announceHost }: Settings, folder: Folder): MemberHost {
   const security = secret === undefined ? {} : { tls: TlsClient.withSecret(secret) };

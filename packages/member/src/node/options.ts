@@ -2,10 +2,10 @@
 
 import { normalizeIp } from '@slotmesh/gossip';
 import type { SlotStore } from '@slotmesh/migration';
-import type { Merge } from './data/offers.ts';
-import { MemberError } from './errors.ts';
-import { type Address, formatAddress } from './roster/roster.ts';
-import type { MemberInfo } from './view.ts';
+import type { Merge } from '../data/offers.ts';
+import { MemberError } from '../errors.ts';
+import { type Address, formatAddress } from '../roster/roster.ts';
+import type { MemberInfo } from '../view.ts';
 
 /** What `request` has sent to the owner of a key. */
 export interface MemberRequest {
