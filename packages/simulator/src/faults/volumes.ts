@@ -148,8 +148,9 @@ class VolumeDrill {
     return Math.max(1000, this.#world.options.cluster.nodeTimeoutMs);
   }
 
+  /** It may be a node that was still following a former primary when the drill began. */
   get #primary(): SimulatedNode {
-    return this.#shard.find((node) => node.isUp && owns(node, this.#slot)) ?? this.#shard[0];
+    return this.#world.nodes.find((node) => node.isUp && owns(node, this.#slot)) ?? this.#shard[0];
   }
 
   /** With durable writes, only `appendfsync always` keeps a node a member over a crash. */
