@@ -17,6 +17,7 @@ export function sharesMachine(a: Place, b: Place): boolean {
   return a.machine && b.machine ? a.machine === b.machine : a.host !== '' && a.host === b.host;
 }
 
+/** A node without a zone shares it with no other. */
 export function sharesZone(a: Place, b: Place): boolean {
   return a.zone !== '' && a.zone === b.zone;
 }
