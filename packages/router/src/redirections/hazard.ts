@@ -15,6 +15,7 @@ export type Hazard = 'none' | 'stall' | 'crash';
 /** Modules that are part of the servers. */
 const BUILT_IN_MODULES = /^(json|bf)\./;
 
+/** What the command can do to a node, if it is a read. */
 export function hazardOf({ flags, facts, fullName }: Command): Hazard {
   if (facts.flags?.includes('module')) return BUILT_IN_MODULES.test(fullName) ? 'stall' : 'crash';
   return flags & CommandFlag.readonly && !(flags & CommandFlag.fast) ? 'stall' : 'none';
