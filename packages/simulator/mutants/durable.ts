@@ -482,7 +482,7 @@ const ROWS: readonly Row[] = [
     ],
     options: lasting('lasting-split'),
     foundBy: ['N12'],
-    seedsMean: 10,
+    seedsMean: 25,
   },
   {
     name: 'lease-stays-waived',
