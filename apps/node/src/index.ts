@@ -10,5 +10,4 @@ export {
   type NodeEndpoint,
 } from './forming/form-cluster.ts';
 export { GuestNode, type GuestOptions } from './guest/guest-node.ts';
-export { NodeFiles } from './host/files.ts';
 export { Node, type NodeOptions, type StopRequest } from './node.ts';

@@ -22,6 +22,8 @@ export interface GuestOptions {
   readonly writeLog: (line: string) => void;
   /** Replaces the files of this machine. */
   readonly files?: (time: HostTime) => HostFiles;
+  /** The same for files that are built on those of this machine. @internal */
+  readonly wrapFiles?: (real: HostFiles, time: HostTime) => HostFiles;
 }
 
 /** A server that leaves its process alone. Applications use it through `open` of the package `slotmesh`. */
@@ -32,7 +34,7 @@ export class GuestNode {
   readonly #hasFolder: boolean;
   #failure: unknown;
 
-  constructor({ config, writeLog, files }: GuestOptions) {
+  constructor({ config, writeLog, files, wrapFiles }: GuestOptions) {
     const real = new NodeTime(false);
     const time: HostTime = {
       wallMs: () => real.wallMs(),
@@ -42,14 +44,15 @@ export class GuestNode {
       after: (delayMs, task) => real.after(delayMs, () => this.run(task)),
     };
     this.time = time;
-    this.#hasFolder = files === undefined;
+    this.#hasFolder = files === undefined && wrapFiles === undefined;
+    const ownFiles = files?.(time) ?? new NodeFiles(new NodeFolders({ writesInline: true }));
     useLatin1Codec(fastestLatin1());
     this.server = new Server({
       config,
       host: {
         time,
         network: this.#network,
-        files: files?.(time) ?? new NodeFiles(new NodeFolders({ writesInline: true })),
+        files: wrapFiles?.(ownFiles, time) ?? ownFiles,
         process: guestProcess(),
         randomBytes,
       },

@@ -1,7 +1,9 @@
 // A database that only reads its folder. It starts as any other does, on files that drop every change: the repair of a torn end, the
 // first seal, the lock. Then it turns its append-only file off, and refuses writes.
 
-import { GuestNode, NodeFiles } from '@slotmesh/node';
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { GuestNode } from '@slotmesh/node';
 import type { AppendFile, Config, FileDone, HostFiles, HostTime } from '@slotmesh/server';
 
 /** A rewrite of a writer may delete the files that are being loaded. */
@@ -12,19 +14,21 @@ export async function startReadOnly(
   writeLog: (line: string) => void,
   port: number | null,
 ): Promise<GuestNode> {
-  const real = new NodeFiles();
   for (let attempt = 1; ; attempt++) {
     const config = newConfig();
     config.note('auto-aof-rewrite-percentage', '0');
-    const folder = real.resolve(config.text('dir'), config.text('appenddirname'));
-    const manifest = (): string =>
-      String(real.read(real.resolve(folder, 'appendonly.aof.manifest')));
+    const file = resolve(
+      config.text('dir'),
+      config.text('appenddirname'),
+      'appendonly.aof.manifest',
+    );
+    const manifest = (): string => (existsSync(file) ? readFileSync(file, 'latin1') : '');
     const before = manifest();
     const isLoaded = (): boolean => !config.isOn('appendonly');
     const node = new GuestNode({
       config,
       writeLog,
-      files: (time) => unchanged(real, time, isLoaded),
+      wrapFiles: (real, time) => unchanged(real, time, isLoaded),
     });
     try {
       await node.start(port);
@@ -43,7 +47,7 @@ export async function startReadOnly(
 }
 
 /** Once the data are loaded, a new file is refused. SAVE would report a success otherwise. */
-function unchanged(real: NodeFiles, time: HostTime, isLoaded: () => boolean): HostFiles {
+function unchanged(real: HostFiles, time: HostTime, isLoaded: () => boolean): HostFiles {
   const refusal = { code: 'EROFS', step: 'write' };
   const drop = (done: FileDone): void => time.soon(() => done(null));
   const refuse = (): never => {
@@ -74,7 +78,7 @@ function unchanged(real: NodeFiles, time: HostTime, isLoaded: () => boolean): Ho
     removeLeftovers: () => [],
     lock: () => ({ release: () => undefined }),
     folders: {
-      list: (folder) => real.folders.list(folder),
+      list: (folder) => real.folders?.list(folder) ?? null,
       create: (_folder, done) => drop(done),
       move: (_from, _to, done) => drop(done),
       remove: (_path, done) => drop(done),
