@@ -115,7 +115,9 @@ function subjectsOf({ subject, release }: Recorded, guarantees: readonly Recorde
   );
   const all = main?.text.split(' ').map((word) => `${MAIN_PROGRAM}+${word}`) ?? [];
   const later = all.includes(subject) ? all.slice(all.indexOf(subject) + 1) : [];
-  const recorded = new Set(guarantees.map((one) => one.subject));
+  const recorded = new Set(
+    guarantees.filter((one) => one.release === release).map((one) => one.subject),
+  );
   const end = later.findIndex((next) => recorded.has(next));
   return [subject, ...(end < 0 ? later : later.slice(0, end))];
 }

@@ -121,7 +121,9 @@ class Recorder {
       } else {
         // A received object may get more members, so an old one need not be a value of the type.
         const text = this.#declarations.print(file, variant);
-        if (text === 'keyof any') continue;
+        // With `any` for its parameter, the body of a recursive conditional type is no value of that type.
+        const isRecursive = variant.type === 'TSConditionalType' && text.includes(`.${name}`);
+        if (text === 'keyof any' || isRecursive) continue;
         if (use.isPassed || members.length === 0) this.#add(name, 'takes', text);
         else for (const { node } of members) this.#add(`${name}.${nameOf(node)}`, 'exists');
       }
