@@ -55,19 +55,19 @@ export const TOOL: OperatorAction = {
 function runCommand(world: ClusterWorld, seed: SimNode, dice: Dice, ended: () => void): void {
   const command = dice.pick(COMMANDS)(world, dice);
   const watch = new ToolWatch(world);
-  const process = new ToolProcess(world, watch);
+  const program = new ToolProcess(world, watch);
   const note = (text: string): void =>
     world.note('tool', `${command?.name ?? 'check'} at ${seed.index}: ${text}`);
   const end = (outcome: string): void => {
-    if (process.isOver) return;
-    process.end();
+    if (program.isOver) return;
+    program.end();
     note(outcome);
     ended();
   };
   if (dice.chance(KILL_CHANCE)) world.after(dice.logarithmic(10, 2000), () => end('killed'));
   const admin = new ClusterAdmin({ ...LIMITS, seeds: [seed.place], onStep: note });
   const task = command === null ? check(admin) : operate(admin, command, seed, watch, dice);
-  process.run(task, end, (error) => {
+  program.run(task, end, (error) => {
     const isKnown = [AdminError, MigrationError, PlanError].some((kind) => error instanceof kind);
     if (isKnown) end((error as Error).message);
     else world.fail(error);
