@@ -45,6 +45,7 @@ export const WORLD_SETTINGS: Readonly<Record<string, Setting<WorldChange>>> = {
   coverage: rule(SWITCH, (requireFullCoverage) => ({ requireFullCoverage })),
   ban: rule(MS, (ms) => ({ blacklistTtlS: ms / 1000 })),
   election: rule(oneOf('redis', 'valkey9'), (electionStrategy) => ({ electionStrategy })),
+  recovery: rule(SWITCH, (recoverySilence) => ({ recoverySilence })),
   validity: rule(NUMBER, (replicaValidityFactor) => ({ replicaValidityFactor })),
   migration: rule(SWITCH, (allowReplicaMigration) => ({ allowReplicaMigration })),
   delay: setting(MS, (minMs) => ({ delay: { minMs, meanMs: 0 } })),
