@@ -110,7 +110,8 @@ export class DiskFolders implements HostFolders {
   /** As `HostFiles.replace`. */
   replace(path: string, content: Uint8Array | ByteSource, done: FileDone): void {
     const temporary = `${path}.tmp-${Math.floor(this.#time.wallMs())}-${this.#temporaries++}`;
-    this.#run(replacing(this.#disk, { path, bytes: content, temporary }), done);
+    const pauseMs = (): number => (content instanceof Uint8Array ? 0 : (content.pauseMs ?? 0));
+    this.#run(replacing(this.#disk, { path, bytes: content, temporary }), done, pauseMs);
   }
 
   /** As `HostFiles.removeLeftovers`. */
@@ -123,12 +124,12 @@ export class DiskFolders implements HostFolders {
     this.#disk.sync(file, point);
   }
 
-  /** The callback is an event of its own too. */
-  #run(steps: Steps, done: FileDone): void {
+  /** The callback is an event of its own too. `pauseMs`: the time until the next turn. */
+  #run(steps: Steps, done: FileDone, pauseMs = (): number => 0): void {
     const wait = (operation: DiskOperation | null, next: () => void): void => {
       if (operation !== null && this.#disk.faults.hangs?.(operation, () => this.#time.soon(next)))
         return;
-      const delayMs = operation === null ? 0 : this.#disk.faults.delayMs(operation);
+      const delayMs = operation === null ? pauseMs() : this.#disk.faults.delayMs(operation);
       if (delayMs > 0) this.#time.after(delayMs, next);
       else this.#time.soon(next);
     };
