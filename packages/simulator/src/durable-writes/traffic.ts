@@ -111,7 +111,7 @@ export class Traffic {
     this.#sendAlone(place, history, this.#drawFor(history), served);
   }
 
-  /** Sends a write on a connection that a client keeps. `done` gets the last reply, or none if the connection has closed. */
+  /** Sends a write on a connection that a client keeps. `done` gets the first error or the last reply, and none if the connection has closed. */
   write(slot: number, line: Line, place: Place, done: Done): void {
     const history = this.#keyToWrite(slot, 0);
     this.#send(line, place, history, this.#drawFor(history), done);
@@ -219,7 +219,7 @@ export class Traffic {
       const owner = isServed ? place : redirectionIn(replies ?? [])?.place;
       if (owner === undefined) this.#owners.delete(history.slot);
       else if (place !== this.#parts.proxy) this.#owners.set(history.slot, owner);
-      done?.(isServed, reply);
+      done?.(isServed, replies?.find((one) => one instanceof ReplyError) ?? reply);
     });
     return waiting;
   }

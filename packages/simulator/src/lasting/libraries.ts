@@ -1,4 +1,4 @@
-// When client libraries ask for the slots again, and whom. The rules are those of ioredis 6, node-redis 6 and redis-py 4.3.
+// When client libraries ask for the slots again, and whom. The rules are those of ioredis 6, node-redis 6 and redis-py 7.
 
 import type { Commands } from '../applications/line.ts';
 import type { Dice } from '../random.ts';
@@ -25,10 +25,8 @@ export interface Situation {
 
 export interface Library {
   readonly name: string;
-  /** What it sends on a new connection for commands. An error of the first one fails the connection. */
+  /** What it sends on each new connection. An error of the first one fails the connection. */
   readonly handshake: Commands;
-  /** Whether it asks for the slots on the connection of its commands, and not on a new one. */
-  readonly sharesConnection: boolean;
   /** Whether it takes the address in a MOVED. */
   readonly followsMoved: boolean;
   /** Whether it asks the next node too if an answer has no owner of the slot. */
@@ -42,6 +40,8 @@ const others = ({ known, at }: Situation): Place[] => known.filter((one) => !isS
 /** The default of `topologyRefreshOnReconnectionAttemptStrategy`. */
 export const RECONNECT_MS = 5000;
 
+const REFRESH_MS = 1000;
+
 function introduction(name: string, version: string): Commands {
   return [
     ['HELLO', '3'],
@@ -54,10 +54,11 @@ export const LIBRARIES: readonly Library[] = [
   {
     name: 'ioredis',
     handshake: introduction('ioredis', '6.0.0'),
-    ...{ sharesConnection: false, followsMoved: true, needsOwner: false },
+    ...{ followsMoved: true, needsOwner: false },
     asks(situation) {
-      const { trouble, known, seeds, dice } = situation;
-      if (trouble === 'refused') return [];
+      const { trouble, forMs, known, seeds, dice } = situation;
+      // Other errors cause no refresh, but the manual advises one each second.
+      if (trouble === 'refused' && forMs < REFRESH_MS) return [];
       // A node whose connection has ended leaves the pool. With an empty pool the client starts again from its seeds.
       const pool = trouble === 'closed' || trouble === 'unreachable' ? others(situation) : known;
       return [...dice.shuffle(pool), ...dice.shuffle(seeds)];
@@ -66,7 +67,7 @@ export const LIBRARIES: readonly Library[] = [
   {
     name: 'node-redis',
     handshake: introduction('node-redis', '6.3.1'),
-    ...{ sharesConnection: false, followsMoved: false, needsOwner: false },
+    ...{ followsMoved: false, needsOwner: false },
     asks(situation) {
       const { trouble, forMs, at, seeds, dice } = situation;
       const rest = [...dice.shuffle(others(situation)), ...dice.shuffle(seeds)];
@@ -76,14 +77,19 @@ export const LIBRARIES: readonly Library[] = [
   },
   {
     name: 'redis-py',
-    ...{ handshake: [['PING']], sharesConnection: true, followsMoved: true, needsOwner: true },
-    asks: ({ trouble, known }) => (trouble === 'moved' || trouble === 'refused' ? [] : known),
+    handshake: introduction('redis-py', '7.4.0'),
+    ...{ followsMoved: true, needsOwner: true },
+    // With dynamic_startup_nodes=False, as the manual advises. A node whose connection has failed goes to the end.
+    asks({ trouble, at, seeds }) {
+      if (trouble === 'moved' || trouble === 'refused') return [];
+      return trouble === 'down' ? seeds : [...seeds.filter((one) => !isSamePlace(one, at)), at];
+    },
   },
 ];
 
 /** A client without cluster support, which knows only the proxy. */
 export const PROXY_CLIENT: Library = {
   name: 'a client of the proxy',
-  ...{ handshake: [['PING']], sharesConnection: false, followsMoved: false, needsOwner: false },
+  ...{ handshake: [['PING']], followsMoved: false, needsOwner: false },
   asks: () => [],
 };

@@ -109,18 +109,13 @@ export class LibraryClient {
       : 'refused';
   }
 
-  #openLineTo(place: Place): Line | null {
-    const link = this.#link;
-    return link?.line.isOpen && isSamePlace(link.place, place) ? link.line : null;
-  }
-
   *#lineTo(place: Place): Story<Line | null> {
-    const open = this.#openLineTo(place);
-    if (open !== null) return open;
-    this.#link?.line.leave();
+    const link = this.#link;
+    if (link?.line.isOpen && isSamePlace(link.place, place)) return link.line;
+    link?.line.leave();
     const line = this.#connect(place);
     this.#link = { place, line };
-    const reply = yield* this.#ask(line, this.#parts.library.handshake);
+    const reply = (yield* this.#ask(line, this.#parts.library.handshake))?.[0];
     if (reply === undefined || reply instanceof ReplyError) line.leave();
     return line.isOpen ? line : null;
   }
@@ -129,10 +124,9 @@ export class LibraryClient {
     const { library, slot, world } = this.#parts;
     for (const place of places) {
       if (this.#isStopped) return;
-      const shared = library.sharesConnection ? this.#openLineTo(place) : null;
-      const line = shared ?? this.#connect(place);
-      const reply = yield* this.#ask(line, [['CLUSTER', 'SLOTS']]);
-      if (shared === null) line.leave();
+      const line = this.#connect(place);
+      const reply = (yield* this.#ask(line, [...library.handshake, ['CLUSTER', 'SLOTS']]))?.at(-1);
+      line.leave();
       if (!Array.isArray(reply) || reply.length === 0) continue;
       const ranges = (reply as SlotRange[]).map(([start, end, ...nodes]) => {
         return {
@@ -151,11 +145,8 @@ export class LibraryClient {
     }
   }
 
-  /** The reply to the first command, once all are answered. */
-  #ask(line: Line, commands: Commands): Story<Reply | undefined> {
-    return this.#within(line, ASK_MS, (done) =>
-      line.send(commands, (replies) => done(replies?.[0])),
-    );
+  #ask(line: Line, commands: Commands): Story<readonly Reply[] | null> {
+    return this.#within(line, ASK_MS, (done) => line.send(commands, done));
   }
 
   /** Waits for what `send` reports. After the time limit it closes the line, which ends the wait. */
