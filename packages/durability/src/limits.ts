@@ -10,3 +10,5 @@ export const OPINION_MS = 700;
 export const RANK_MS = 1000;
 /** Records of other shards that a node passes on at a time. Without a limit, a large cluster would send a cubic number at its start. */
 export const TOLD_RECORDS_MAX = 8;
+/** A new leader needs three saves of its keepers. If they take longer than this many `downAfterMs`, the keepers do not work. */
+export const FIRST_WAIT_FACTOR = 4;

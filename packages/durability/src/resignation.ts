@@ -5,10 +5,8 @@
 
 import type { Context } from './context.ts';
 import type { Stall } from './contract.ts';
+import { FIRST_WAIT_FACTOR } from './limits.ts';
 import { hasQuorum, type ShardRecord } from './record.ts';
-
-/** A new leader needs three saves of its keepers. If they take longer than this many `downAfterMs`, the keepers do not work. */
-const FIRST_WAIT_FACTOR = 4;
 
 /** What a primary knows of itself at a tick. */
 export interface PrimaryState {
@@ -36,11 +34,14 @@ export class Resignation {
   }
 
   tick(state: PrimaryState, elapsedMs: number): void {
-    const { electionFacts, options } = this.#context;
+    const { electionFacts, options, registers } = this.#context;
     const isOn = state.record.phase === 'on';
     const patienceMs = isOn ? this.#patienceMs(state) : null;
     this.#diskMs = isOn && electionFacts.isDiskFailing() ? this.#diskMs + elapsedMs : 0;
-    this.#stalledMs = patienceMs === null ? 0 : this.#stalledMs + elapsedMs;
+    // A new leader does not blame the keepers for its own saves. If those hang, its disk is failing.
+    const { shard } = state.record;
+    const isSaving = !this.hasServed && registers.saved.get(shard) !== registers.all.get(shard);
+    this.#stalledMs = patienceMs === null ? 0 : this.#stalledMs + (isSaving ? 0 : elapsedMs);
     const isStuck = state.isDown && patienceMs !== null && this.#stalledMs >= patienceMs;
     this.isDue = isStuck || this.#diskMs > options.memberTimeoutMs;
   }

@@ -4,7 +4,7 @@
 import type { Millis } from '@slotmesh/machine';
 import type { Context } from './context.ts';
 import type { Register } from './contract.ts';
-import { RANK_MS } from './limits.ts';
+import { FIRST_WAIT_FACTOR, RANK_MS } from './limits.ts';
 import type { ShardRecord } from './record.ts';
 
 interface Bid {
@@ -47,6 +47,8 @@ export class Rivals {
     if (isSaving && !bid.hasWon) bid.sinceMs = nowMs;
     // Each term that has chosen no record doubles the time.
     const patienceMs = bid.hasWon ? Infinity : RANK_MS * 2 ** (bid.term - record.term - 1);
-    return nowMs - bid.sinceMs < Math.min(patienceMs, options.downAfterMs) ? bid.node : null;
+    return nowMs - bid.sinceMs < Math.min(patienceMs, FIRST_WAIT_FACTOR * options.downAfterMs)
+      ? bid.node
+      : null;
   }
 }
