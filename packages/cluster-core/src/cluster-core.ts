@@ -347,6 +347,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     return this.#gossip.isRefusedBy(node);
   }
 
+  /** See `Gossip`. @internal */
+  hasLinkFrom(node: NodeIndex): boolean {
+    return this.#gossip.hasLinkFrom(node);
+  }
+
   /** Sends a member a PING, to learn whether it is at its address now. @internal */
   probe(nowMs: Millis, node: NodeIndex, effects: EffectSink<ClusterEffect>): Probe {
     return this.#gossip.probe(nowMs, node, effects);

@@ -14,6 +14,7 @@ import {
 } from '@slotmesh/machine';
 import {
   type LinkId,
+  NO_LINK,
   NO_NODE,
   type NodeAddress,
   type NodeIndex,
@@ -351,6 +352,14 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     else if (facts.probesClosedLinks?.() && !options.noReconnection && refusals.mayProbe(node)) {
       context.connect(node, topology.addressOf(node));
     }
+  }
+
+  /** Whether a member has a link to this node. One that was silent since this node has connected anew may be of its former process. @internal */
+  hasLinkFrom(node: NodeIndex): boolean {
+    const { topology, links } = this.#context;
+    const [inbound, outbound] = [topology.inboundLink(node), topology.outboundLink(node)];
+    if (inbound === NO_LINK) return false;
+    return outbound === NO_LINK || links.heardMs(inbound) >= links.createdMs(outbound);
   }
 
   /** Whether the links of a member have closed, and its port refuses a new one. Its process may be alive all the same. */

@@ -102,6 +102,7 @@ function receiveBelieved(
   if (sender !== NO_NODE) {
     if (isSignOfLife(context, link, sender)) {
       context.topology.setDataReceived(sender, context.nowMs);
+      context.links.noteHeard(link, context.nowMs);
     }
     observeHeader(context, sender, header);
   }

@@ -17,6 +17,7 @@ export class LinkTable {
   #node = new Int32Array(8);
   #isUp = new Uint8Array(8);
   #createdMs = new Float64Array(8);
+  #heardMs = new Float64Array(8);
   #pingSentMs = new Float64Array(8);
   #unanswered = new Uint32Array(8);
   #answers = new Uint32Array(8);
@@ -58,6 +59,7 @@ export class LinkTable {
     this.#node[row] = node;
     this.#isUp[row] = 0;
     this.#createdMs[row] = nowMs;
+    this.#heardMs[row] = nowMs;
     this.#pingSentMs[row] = 0;
     this.#unanswered[row] = 0;
     this.#answers[row] = 0;
@@ -106,6 +108,16 @@ export class LinkTable {
 
   createdMs(link: LinkId): number {
     return this.#createdMs[this.#row(link)];
+  }
+
+  /** When the link last showed that its member is alive, or was created. @internal */
+  heardMs(link: LinkId): number {
+    return this.#heardMs[this.#row(link)];
+  }
+
+  /** @internal */
+  noteHeard(link: LinkId, nowMs: number): void {
+    this.#heardMs[this.#row(link)] = nowMs;
   }
 
   /** When the timed PING of this link was sent; 0 = it has been answered. One PING at a time is timed. */
@@ -161,6 +173,7 @@ export class LinkTable {
     this.#node = grown(new Int32Array(rows), this.#node);
     this.#isUp = grown(new Uint8Array(rows), this.#isUp);
     this.#createdMs = grown(new Float64Array(rows), this.#createdMs);
+    this.#heardMs = grown(new Float64Array(rows), this.#heardMs);
     this.#pingSentMs = grown(new Float64Array(rows), this.#pingSentMs);
     this.#unanswered = grown(new Uint32Array(rows), this.#unanswered);
     this.#answers = grown(new Uint32Array(rows), this.#answers);

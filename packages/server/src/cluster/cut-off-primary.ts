@@ -8,12 +8,15 @@
 //   clients that wait    send no command that could be refused: subscribers, blocked clients, and caches that wait for invalidations.
 //                        They are disconnected, again and again, because they may come back here.
 //
+// A primary with durable writes that is stuck in its start is in the same position: its keepers replace it, and it has no link to learn that.
+//
 // All other connections stay, so operators and probes can still look at this node.
 
 import type { Session } from '@slotmesh/commands';
 import type { CommandProcessor, CutOffPort } from '@slotmesh/commands/internal';
 import type { Config } from '../config/config.ts';
 import type { Clocks } from '../runtime/clocks.ts';
+import type { Heartbeat } from '../runtime/heartbeat.ts';
 import type { Log } from '../runtime/host.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import type { ClusterFeature } from './features.ts';
@@ -21,7 +24,7 @@ import type { ClusterFeature } from './features.ts';
 const SWEEP_MS = 1000;
 /** redis-py removes the code, and then asks the next node only if it finds that word in the rest. */
 const ASK_ANOTHER =
-  'CLUSTERDOWN This primary is cut off, and answers commands with CLUSTERDOWN. Ask another node';
+  'CLUSTERDOWN This node is cut off, and answers commands with CLUSTERDOWN. Ask another node';
 const REDIS_PY = /^(redis|valkey)-py/;
 /** Earlier versions ask only after MOVED. Without a connection they would hang instead of reporting the error. */
 const NODE_REDIS_VERSION_MIN = 6;
@@ -30,6 +33,7 @@ export interface CutOffParts {
   readonly server: {
     readonly config: Config;
     readonly clocks: Clocks;
+    readonly heartbeat: Heartbeat;
     readonly processor: CommandProcessor;
   };
   readonly cluster: ClusterNode;
@@ -46,9 +50,34 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   readonly #answered = new WeakMap<Session, number>();
   /** Null while this node keeps its clients. */
   #sweptMs: number | null = null;
+  /** Null once the node has started. */
+  #startingSinceMs: number | null;
+  /** Features get no ticks before the start has ended. */
+  readonly #tickInStart = (): void => this.tick();
 
   constructor(parts: CutOffParts) {
+    const { clocks, heartbeat } = parts.server;
     this.#parts = parts;
+    this.#startingSinceMs = clocks.clusterNow();
+    if (this.#hasKeepers) heartbeat.add(this.task, this.#tickInStart);
+  }
+
+  start(): void {
+    this.#startingSinceMs = null;
+    this.#parts.server.heartbeat.remove(this.#tickInStart);
+  }
+
+  /** Whether this is a primary with durable writes, also before its data are loaded. */
+  get #hasKeepers(): boolean {
+    const { durable, topology } = this.#parts.cluster;
+    const slots = topology.slotsOf(topology.self);
+    return durable?.machine.liveRecords.some((record) => record.slots.intersects(slots)) === true;
+  }
+
+  get #isStuckInStart(): boolean {
+    const { cluster, server } = this.#parts;
+    if (this.#startingSinceMs === null || !this.#hasKeepers) return false;
+    return server.clocks.clusterNow() - this.#startingSinceMs > cluster.core.options.nodeTimeoutMs;
   }
 
   get isCutOff(): boolean {
@@ -68,12 +97,22 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     return durable.isDown || durable.machine.stall?.cause === 'keepers';
   }
 
+  /** Shards with durable writes may serve without this node, which would answer CLUSTERDOWN in place of MOVED, and name former primaries. */
+  get #isInMinorityBesideKeepers(): boolean {
+    const { durable, topology } = this.#parts.cluster;
+    const { reachableVoters, majority } = topology.census;
+    if (topology.clusterState === 'ok' || reachableVoters >= majority) return false;
+    return (durable?.machine.liveRecords.length ?? 0) > 0 && !this.#hasKeepers;
+  }
+
   /** With `cluster-allow-reads-when-down` the operator wants clients to stay. Durable writes allow no such reads. */
   get #letsClientsGo(): boolean {
     const { cluster, server } = this.#parts;
-    if (!this.isCutOff) return false;
+    if (this.#isStuckInStart) return true;
+    const keepsReaders = server.config.isOn('cluster-allow-reads-when-down');
+    if (!this.isCutOff) return !keepsReaders && this.#isInMinorityBesideKeepers;
     if (cluster.core.reliesOnKeepers) return cluster.durable?.isDown === true;
-    return !server.config.isOn('cluster-allow-reads-when-down');
+    return !keepsReaders;
   }
 
   noteRefusal(): void {
@@ -103,7 +142,7 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     const nowMs = server.clocks.clusterNow();
     if (this.#sweptMs === null) {
       log.warning(
-        'This primary is cut off and may have been replaced: disconnecting the clients that would stay',
+        'This node is cut off, and other nodes may serve: disconnecting the clients that would stay',
       );
     } else if (nowMs - this.#sweptMs < SWEEP_MS) return;
     this.#sweptMs = nowMs;

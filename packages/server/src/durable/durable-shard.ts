@@ -68,6 +68,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   readonly #parts: DurableParts;
   readonly #identity: DataIdentity;
   readonly #facts: ShardFacts;
+  readonly #electionFacts: ServerElectionFacts;
   readonly #protocol: ReplicaProtocol;
   readonly #emptyShard: EmptyShard;
   readonly #effects: DurabilityEffect[] = [];
@@ -88,6 +89,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     this.#identity = new DataIdentity(parts, state.kept);
     this.disk = new DiskHealth(parts);
     this.#facts = new ShardFacts(parts, this.#identity, this.disk);
+    this.#electionFacts = new ServerElectionFacts(parts, this.disk);
     this.machine = this.#newMachine(state.registers);
     this.waits = new MemberWaits(parts, this);
     this.#protocol = new ReplicaProtocol(parts, this.#identity, this);
@@ -101,7 +103,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   #newMachine(saved: readonly Register[]): Durability {
     const { config, clocks } = this.#parts.server;
     const options = durableOptions(config);
-    const electionFacts = new ServerElectionFacts(this.#parts, this.disk);
+    const electionFacts = this.#electionFacts;
     const nowMs = clocks.clusterNow();
     return new Durability({ facts: this.#facts, electionFacts, options, saved, nowMs });
   }
@@ -220,6 +222,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   tick(): void {
     if (this.machine.registers.size === 0) return;
     this.disk.tick();
+    this.#electionFacts.tick();
     this.#look();
     this.#step({ kind: 'tick' });
     const { machine } = this;

@@ -8,10 +8,25 @@ import type { DurableParts } from './parts.ts';
 export class ServerElectionFacts implements ElectionFacts {
   readonly #parts: DurableParts;
   readonly #disk: DiskHealth;
+  /** The voters that have no link to this node, and since when. */
+  readonly #unlinkedMs = new Map<string, number>();
 
   constructor(parts: DurableParts, disk: DiskHealth) {
     this.#parts = parts;
     this.#disk = disk;
+  }
+
+  tick(): void {
+    const { cluster, server } = this.#parts;
+    const { topology } = cluster;
+    const former = new Map(this.#unlinkedMs);
+    this.#unlinkedMs.clear();
+    for (const node of topology.nodes()) {
+      if (node === topology.self || !topology.isVoter(node)) continue;
+      if (cluster.core.hasLinkFrom(node) || this.#replicatesWith(node)) continue;
+      const id = topology.idOf(node);
+      this.#unlinkedMs.set(id, former.get(id) ?? server.clocks.clusterNow());
+    }
   }
 
   primary(): string | null {
@@ -26,7 +41,15 @@ export class ServerElectionFacts implements ElectionFacts {
     const node = topology.find(id);
     if (node === NO_NODE) return null;
     if (core.isRefusedBy(node) && !this.#replicatesWith(node)) return 'refused';
-    return this.#isSilent(node) ? 'silent' : null;
+    return this.#isSilent(node) || this.#isStuckInStart(id) ? 'silent' : null;
+  }
+
+  /** A node answers PINGs as soon as it listens, and opens links only when its files are loaded and saved. On a disk that hangs, that is never. */
+  #isStuckInStart(id: string): boolean {
+    const { cluster, server } = this.#parts;
+    const sinceMs = this.#unlinkedMs.get(id);
+    if (sinceMs === undefined) return false;
+    return server.clocks.clusterNow() - sinceMs > cluster.core.options.nodeTimeoutMs;
   }
 
   /** A member whose bus port alone is blocked still acknowledges. It would leave and join for ever. */

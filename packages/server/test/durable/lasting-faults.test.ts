@@ -67,6 +67,14 @@ describe('a disk that hangs', () => {
     );
   });
 
+  it('costs the primary its place if it hangs in its start', () => {
+    const cluster = start({});
+    cluster.kill(0);
+    cluster.slowDisk(0, 'nodes.conf');
+    cluster.nodes[0].start();
+    expectLasting(cluster, cluster.successorOf(0)[0]);
+  });
+
   it('lets the primary help to elect its successor as a keeper', () => {
     const cluster = start({ directives: ALWAYS });
     cluster.kill(2);
