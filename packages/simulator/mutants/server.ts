@@ -274,8 +274,8 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/first-data.ts',
-        find: 'cluster?.dataLoaded(!hasData(server, loaded),',
-        replace: 'cluster?.dataLoaded(loaded === null,',
+        find: 'cluster?.dataLoaded(!isVouchedFor && !hasData(server, loaded));',
+        replace: 'cluster?.dataLoaded(!isVouchedFor && loaded === null);',
       },
     ],
     options: EMPTIED,

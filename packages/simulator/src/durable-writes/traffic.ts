@@ -10,7 +10,7 @@ import { countUp, getOrAdd } from '../collections.ts';
 import { timeouts } from '../faults/fault.ts';
 import { isInDoubt, isRefusal, textOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
-import { isSamePlace } from '../tables.ts';
+import { isSamePlace, knows } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
@@ -88,7 +88,12 @@ export class Traffic {
     const alone = world.nodes.filter(
       ({ isUp, topology }) => isUp && topology.size === 1 && world.nodes.length > 1,
     );
-    if ([...world.strangers, ...alone].some((node) => isSamePlace(node.place, place))) return;
+    const founders = world.nodes.slice(0, world.options.nodes);
+    const apart = world
+      .upNodes()
+      .filter((node) => !founders.some((one) => one === node || knows(node, one)));
+    if ([...world.strangers, ...alone, ...apart].some((node) => isSamePlace(node.place, place)))
+      return;
     const isReadOnly = [...world.history.guarantees.readOnlyNodes].some((node) =>
       isSamePlace(node.place, place),
     );
