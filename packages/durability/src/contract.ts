@@ -89,6 +89,8 @@ export interface DurabilityFacts {
   mayLead(): boolean;
   /** Whether this primary has slots and no write lease. It needs one only until the mode is on. */
   lacksLease?(): boolean;
+  /** Whether this node is shutting down. As a leader it then keeps the members that have stopped. */
+  isEnding?(): boolean;
   /** Whether this node's disk has held its replies back for `downAfterMs`. */
   isDiskHanging?(): boolean;
   /** False while this primary's own copy does not count, because a crash could bring its data id back without its writes. */

@@ -8,7 +8,7 @@ import { type Context, mayLead } from './context.ts';
 import type { Register, Stall } from './contract.ts';
 import { Followers } from './followers.ts';
 import { chooseKeepers } from './keeper-choice.ts';
-import { PROBE_MS, RETRY_MS } from './limits.ts';
+import { FIRST_WAIT_FACTOR, PROBE_MS, RETRY_MS } from './limits.ts';
 import { Moves } from './moves.ts';
 import {
   hasMember,
@@ -36,6 +36,8 @@ export class Leader {
   readonly #answers = new Map<string, Register>();
   readonly #rollCall: RollCall;
   #sentMs: Millis = Number.NEGATIVE_INFINITY;
+  /** Until then the proposal goes to no other node before it is on the own disk. */
+  #ownFirstUntilMs: Millis = Number.NEGATIVE_INFINITY;
   #probedMs: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context, first: ShardRecord) {
@@ -128,6 +130,14 @@ export class Leader {
     this.proposal = record;
     this.#sentMs = Number.NEGATIVE_INFINITY;
     const chosen = this.record === null ? [] : this.#replicasOf(this.record);
+    // If this node's disk hangs, a member that may be alive has to stay one, so that it can take over.
+    const { electionFacts, options, nowMs } = this.#context;
+    const dropsLiving = chosen.some(({ node }) => {
+      const isKept = record.members.some((one) => one.node === node);
+      return !isKept && electionFacts.lossOf(node) !== 'refused';
+    });
+    const waitMs = dropsLiving ? FIRST_WAIT_FACTOR * options.downAfterMs : Number.NEGATIVE_INFINITY;
+    this.#ownFirstUntilMs = nowMs + waitMs;
     this.followers.setMembers([...chosen, ...this.#replicasOf(record)]);
   }
 
@@ -159,10 +169,16 @@ export class Leader {
   #send(chosen: ShardRecord): void {
     const context = this.#context;
     const { proposal } = this;
+    const isOwnFirst = context.nowMs < this.#ownFirstUntilMs;
+    if (isOwnFirst && proposal !== null && this.#hasAccepted(proposal.leader, proposal)) {
+      this.#ownFirstUntilMs = Number.NEGATIVE_INFINITY;
+      this.#sentMs = Number.NEGATIVE_INFINITY;
+    }
     if (context.nowMs - this.#sentMs < RETRY_MS) return;
     if (proposal !== null) {
       this.#sentMs = context.nowMs;
-      for (const node of new Set([proposal.leader, ...keepersOf(proposal)])) {
+      const others = context.nowMs < this.#ownFirstUntilMs ? [] : keepersOf(proposal);
+      for (const node of new Set([proposal.leader, ...others])) {
         if (this.#hasAccepted(node, proposal)) continue;
         context.send(node, { kind: 'propose', chosen, record: proposal });
       }
@@ -189,13 +205,18 @@ export class Leader {
 
   /** Late members stay as far as the minimum needs them. The shard stalls until they are back, or other replicas have joined. */
   #wantedMembers(record: ShardRecord): Member[] {
+    const { facts, electionFacts } = this.#context;
     const { followers } = this;
+    // If a whole shard is being stopped, each of its copies should be able to lead afterwards.
+    const isLate = (member: Member): boolean =>
+      followers.isLate(member) &&
+      !(facts.isEnding?.() && electionFacts.lossOf(member.node) === 'refused');
     const { joined } = followers;
     const replicas = this.#replicasOf(record).filter(
       (member) => !joined.some(({ node }) => node === member.node),
     );
-    const kept = [...replicas.filter((member) => !followers.isLate(member)), ...joined];
-    const late = replicas.filter((member) => followers.isLate(member));
+    const kept = [...replicas.filter((member) => !isLate(member)), ...joined];
+    const late = replicas.filter(isLate);
     const needed = Math.max(0, this.#context.options.replicasMin - kept.length);
     // It is not known which of them comes back first.
     const waitedFor = needed > 0 ? late : [];

@@ -76,6 +76,10 @@ export class ShardFacts implements DurabilityFacts {
     return this.#parts.cluster.lacksLease;
   }
 
+  isEnding(): boolean {
+    return this.#parts.server.persistence.isEnding;
+  }
+
   isDiskHanging(): boolean {
     return this.#disk.isHanging;
   }

@@ -75,6 +75,14 @@ describe('a disk that hangs', () => {
     expectLasting(cluster, cluster.successorOf(0)[0]);
   });
 
+  it('keeps a primary from dropping the members that could replace it', () => {
+    const cluster = start({});
+    const { machine, port } = cluster.nodes[0];
+    cluster.slowDisk(0, 'nodes.conf');
+    refuse(cluster, (to) => to.process.machine === machine && to.localPort === port);
+    expectLasting(cluster, cluster.successorOf(0)[0]);
+  });
+
   it('lets the primary help to elect its successor as a keeper', () => {
     const cluster = start({ directives: ALWAYS });
     cluster.kill(2);
@@ -118,6 +126,17 @@ describe('a disk that hangs', () => {
   });
 });
 
+it('a shard whose nodes are stopped together keeps all its members', () => {
+  const cluster = start({});
+  cluster.slowDisk(0, '.rdb', 500);
+  cluster.send(0, 'SHUTDOWN SAVE');
+  cluster.stop(1);
+  cluster.stop(2);
+  cluster.until(() => !cluster.nodes[0].isRunning);
+  cluster.start(1, 2);
+  expectLasting(cluster, cluster.successorOf(0)[0]);
+});
+
 describe('slow disks', () => {
   it.each([
     [700, 700],
@@ -141,6 +160,16 @@ describe('slow disks', () => {
     });
     expect(promoted.size).toBe(1);
     expectLasting(cluster, [...promoted][0]);
+  });
+
+  it('promote one member although a save takes longer than the node timeout', () => {
+    const directives = { 'cluster-node-timeout': '1000', 'cluster-durable-timeout': '200' };
+    const cluster = start({ directives });
+    for (const node of [1, 2]) cluster.slowDisk(node, '', 1400);
+    const term = Number(cluster.status(0).term);
+    cluster.kill(0);
+    const [successor] = cluster.successorOf(0);
+    expect(Number(cluster.status(successor).term)).toBe(term + 1);
   });
 
   it('cost the primary nothing while they make progress', () => {
