@@ -97,11 +97,11 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     return durable.isDown || durable.machine.stall?.cause === 'keepers';
   }
 
-  /** Shards with durable writes may serve without this node, which would answer CLUSTERDOWN in place of MOVED, and name former primaries. */
+  /** Shards with durable writes may serve without this node, which may name former primaries, and answer CLUSTERDOWN in place of MOVED. */
   get #isInMinorityBesideKeepers(): boolean {
     const { durable, topology } = this.#parts.cluster;
     const { reachableVoters, majority } = topology.census;
-    if (topology.clusterState === 'ok' || reachableVoters >= majority) return false;
+    if (reachableVoters >= majority) return false;
     return (durable?.machine.liveRecords.length ?? 0) > 0 && !this.#hasKeepers;
   }
 
@@ -110,7 +110,10 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     const { cluster, server } = this.#parts;
     if (this.#isStuckInStart) return true;
     const keepsReaders = server.config.isOn('cluster-allow-reads-when-down');
-    if (!this.isCutOff) return !keepsReaders && this.#isInMinorityBesideKeepers;
+    if (!this.isCutOff) {
+      const isDown = cluster.topology.clusterState === 'fail';
+      return isDown && !keepsReaders && this.#isInMinorityBesideKeepers;
+    }
     if (cluster.core.reliesOnKeepers) return cluster.durable?.isDown === true;
     return !keepsReaders;
   }
@@ -123,8 +126,10 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   slotsRefusal(session: Session): string | null {
     const former = this.#answered.get(session) ?? this.#refusalCount;
     this.#answered.delete(session);
+    const takesFirstAnswer = REDIS_PY.test(session.libraryName);
+    if (takesFirstAnswer && this.#isInMinorityBesideKeepers) return ASK_ANOTHER;
     if (!this.#letsClientsGo) return null;
-    if (former < this.#refusalCount || REDIS_PY.test(session.libraryName)) return ASK_ANOTHER;
+    if (former < this.#refusalCount || takesFirstAnswer) return ASK_ANOTHER;
     this.#answered.set(session, this.#refusalCount);
     return null;
   }

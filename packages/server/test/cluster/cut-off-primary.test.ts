@@ -87,6 +87,36 @@ describe.each([
   });
 });
 
+describe('other nodes that may name a former primary', () => {
+  function slotsForRedisPy(cluster: DurableCluster): unknown {
+    const python = talk(cluster, ...handshake('redis-py', '7.4.0'));
+    python.send('CLUSTER SLOTS');
+    return python.hear(20)[0];
+  }
+
+  it('a replica in a minority sends its clients away', () => {
+    const cluster = new DurableCluster({ replicas: 1 });
+    cluster.ask(3, 'CLUSTER FAILOVER');
+    cluster.until(() => cluster.leader === 3 && cluster.status(0).role === 'member');
+    expect(slotsForRedisPy(cluster)).toEqual(expect.any(Array));
+    cluster.isolate(0);
+    cluster.advance(CUT_OFF_MS);
+    expect(slotsForRedisPy(cluster)).toEqual(DOWN);
+    expect(talk(cluster, ...handshake('node-redis', '6.3.1')).isClosed).toBe(true);
+  });
+
+  it('so does a primary whose start hangs', () => {
+    const cluster = new DurableCluster({ primaries: 1 });
+    cluster.kill(0);
+    cluster.slowDisk(0, 'nodes.conf');
+    cluster.start(0);
+    const subscriber = talk(cluster, 'SUBSCRIBE news');
+    expect(subscriber.isClosed).toBe(false);
+    cluster.advance(CUT_OFF_MS);
+    expect(subscriber.isClosed).toBe(true);
+  });
+});
+
 describe('a primary keeps its clients', () => {
   it('and hides a failed replica while it serves', () => {
     const cluster = new DurableCluster({ primaries: 1 });
