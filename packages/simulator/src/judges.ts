@@ -70,7 +70,7 @@ export const JUDGES: Readonly<Record<Judge, JudgeEntry>> = {
     start: (world) => new DiskRun(withServers(world)),
   },
   durable: {
-    rules: { ...DURABLE_RULES, ...VOLUME_RULES },
+    rules: DURABLE_RULES,
     tables: withDurableRows,
     settings: forDurable,
     drawFault: durableFault,

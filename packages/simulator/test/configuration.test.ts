@@ -8,7 +8,7 @@ import { configOf } from '../src/world/directives.ts';
 import { NEVER_DRAWN } from './never-drawn.ts';
 
 const JUDGES = ['nodes', 'clients', 'durable'] as const;
-const configs = Array.from({ length: 150 }, (_, seed) => {
+const configs = Array.from({ length: 360 }, (_, seed) => {
   const options = optionsOf(seed, { judge: JUDGES[seed % JUDGES.length] });
   return configOf(options, options.cluster, 7000);
 });

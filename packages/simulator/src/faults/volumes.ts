@@ -23,7 +23,7 @@ import { type Fault, fault, namesOf, timeouts } from './fault.ts';
 
 /** The rule that {@link damageVolume} checks. */
 export const VOLUME_RULES = {
-  V1: 'A volume that is lost, shortened or older costs no write while its shard has an intact copy',
+  V1: 'A volume that is lost, shortened or older costs no write while its shard has an intact copy; also for --judge durable',
 } as const;
 
 /** Longer than a primary waits for replicas that do not answer, in node timeouts. */
