@@ -14,6 +14,7 @@
 
 import type { Session } from '@slotmesh/commands';
 import type { CommandProcessor, CutOffPort } from '@slotmesh/commands/internal';
+import type { NodeIndex } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
 import type { Clocks } from '../runtime/clocks.ts';
 import type { Heartbeat } from '../runtime/heartbeat.ts';
@@ -83,9 +84,13 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   get isCutOff(): boolean {
     const { topology } = this.#parts.cluster;
     if (!topology.isVoter(topology.self) || !this.#isStuck) return false;
-    return topology
-      .replicasOf(topology.self)
-      .some((replica) => topology.isPfail(replica) || topology.isFail(replica));
+    const { self } = topology;
+    // Right after a promotion, the other nodes of the shard are not listed as replicas yet.
+    const isOfShard = (node: NodeIndex): boolean =>
+      topology.primaryOf(node) === self || topology.shardIdOf(node) === topology.shardIdOf(self);
+    return [...topology.nodes()].some(
+      (node) => node !== self && isOfShard(node) && (topology.isPfail(node) || topology.isFail(node)),
+    );
   }
 
   /** Whether this primary lacks the majority that would elect its successor. */
