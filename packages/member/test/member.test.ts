@@ -112,10 +112,11 @@ it.each([true, false])(
     const a = await start({ nodeTimeoutMs: 60_000 });
     const b = await start({ nodeTimeoutMs: 60_000, seeds: [a.self.address] });
     let [received, aheadMax] = [0, 0];
-    b.on('message', ({ data }) => (received += Number(String(data) === String(received))));
+    b.on('message', ({ data }) => (received += Number(Number(String(data)) === received)));
     await b.ready();
     for (let n = 0; n < 50_000; n++) {
-      const room = a.publish('news', String(n), b.self);
+      // A publisher waits at 2 MiB, which is about 10,000 of the longer messages.
+      const room = a.publish('news', String(n).padEnd(waits ? 200 : 0), b.self);
       if (waits) await room;
       aheadMax = Math.max(aheadMax, n - received);
     }
