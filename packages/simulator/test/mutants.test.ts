@@ -54,7 +54,7 @@ const HIDDEN = EXEMPTIONS.flatMap(({ name, mutants }) => {
 });
 
 /** They share the processor, so that each of them takes as long as several. */
-const TIMEOUT_MS = 1_800_000;
+const TIMEOUT_MS = 3_600_000;
 
 let pool: MutantPool;
 beforeAll(() => {

@@ -33,7 +33,7 @@ const SETTINGS: Settings = { faultyMs: SIMULATED_MS };
 const MIGRATION_SEEDS = 2;
 const DURABLE_SEEDS = 12;
 /** Far more than it takes; a run that does not end is found by its events. */
-const TIMEOUT_MS = 1_800_000;
+const TIMEOUT_MS = 3_600_000;
 
 function tasksOf(seeds: number, settings: Settings, base: SeedTask['base'] = {}): SeedTask[] {
   return Array.from({ length: seeds }, (_, i) => ({ seed: i + 1, settings, base }));

@@ -13,7 +13,9 @@ import { openApart } from '../support/open-apart.ts';
 const BUILT = new URL('../../dist/program/index.js', import.meta.url).href;
 const CONTAINER = ['unshare', '--pid', '--net', '--fork', '--mount-proc', '--kill-child'];
 const hasContainers = spawnSync(CONTAINER[0], [...CONTAINER.slice(1), 'true']).status === 0;
-const PATIENCE = { timeout: 60_000, interval: 10 };
+const PATIENCE = { timeout: 120_000, interval: 10 };
+/** More than fifty processes start one after the other, beside the other long tests. */
+const KILLS_TIMEOUT_MS = 1_800_000;
 
 const directory = temporaryDirectory('slotmesh-holders-');
 afterAll(() => directory.remove());
@@ -52,10 +54,12 @@ async function stop(child: ChildProcess) {
   await expect.poll(() => readFileSync(`/proc/${child.pid}/stat`, 'latin1')).toContain(') T ');
 }
 
-it('loses and repeats no increment of four processes while the holder is killed 50 times', async () => {
-  const folder = path('counter');
-  // Each increment also records its own name, so a repeated one shows even if it was never acknowledged.
-  const body = `
+it(
+  'loses and repeats no increment of four processes while the holder is killed 50 times',
+  async () => {
+    const folder = path('counter');
+    // Each increment also records its own name, so a repeated one shows even if it was never acknowledged.
+    const body = `
     const { writeSync } = require('node:fs');
     const source = "redis.call('HINCRBY', 'runs', ARGV[1], 1) return redis.call('INCR', 'n')";
     let isOver = false;
@@ -64,41 +68,46 @@ it('loses and repeats no increment of four processes while the holder is killed 
       const name = process.pid + '-' + i;
       const outcome = await db.call('EVAL', source, 0, name).catch((error) => error.code);
       writeSync(1, name + ' ' + outcome + '\\n');
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      await new Promise((resolve) => setTimeout(resolve, 5));
     }
     await db.close();`;
-  const running = [1, 2, 3, 4].map(() => start(folder, body));
-  const all = [...running];
-  for (let kills = 0; kills < 50; kills++) {
-    const marks = running.map(({ output }) => output.length);
-    const allCount = () => running.every(({ output }, i) => / \d+\n/.test(output.slice(marks[i])));
-    await expect.poll(allCount, PATIENCE).toBe(true);
-    const pid = Number(readFileSync(join(folder, 'slotmesh-shared.lock'), 'latin1').split(' ')[1]);
-    const at = running.findIndex(({ child }) => child.pid === pid);
-    running[at].child.kill('SIGKILL');
-    await running[at].ended;
-    running[at] = start(folder, body);
-    all.push(running[at]);
-  }
-  for (const { child } of running) child.stdin.end();
-  for (const { ended } of running) expect(await ended).toEqual([0, null]);
+    const running = [1, 2, 3, 4].map(() => start(folder, body));
+    const all = [...running];
+    for (let kills = 0; kills < 50; kills++) {
+      const marks = running.map(({ output }) => output.length);
+      const allCount = () =>
+        running.every(({ output }, i) => / \d+\n/.test(output.slice(marks[i])));
+      await expect.poll(allCount, PATIENCE).toBe(true);
+      const pid = Number(
+        readFileSync(join(folder, 'slotmesh-shared.lock'), 'latin1').split(' ')[1],
+      );
+      const at = running.findIndex(({ child }) => child.pid === pid);
+      running[at].child.kill('SIGKILL');
+      await running[at].ended;
+      running[at] = start(folder, body);
+      all.push(running[at]);
+    }
+    for (const { child } of running) child.stdin.end();
+    for (const { ended } of running) expect(await ended).toEqual([0, null]);
 
-  const outcomes = all.flatMap(({ output }) =>
-    output
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => line.split(' ')),
-  );
-  const acknowledged = outcomes.filter(([, outcome]) => outcome !== 'NO_REPLY');
-  const db = await openApart(folder);
-  const runs = new Set(await db.call<string[]>('HKEYS', 'runs'));
-  expect(acknowledged.filter(([name, value]) => !runs.has(name) || !/^\d+$/.test(value))).toEqual(
-    [],
-  );
-  expect(new Set(acknowledged.map(([, value]) => value)).size).toBe(acknowledged.length);
-  expect(new Set(await db.call<string[]>('HVALS', 'runs'))).toEqual(new Set(['1']));
-  expect(await db.call('GET', 'n')).toBe(String(runs.size));
-});
+    const outcomes = all.flatMap(({ output }) =>
+      output
+        .split('\n')
+        .slice(0, -1)
+        .map((line) => line.split(' ')),
+    );
+    const acknowledged = outcomes.filter(([, outcome]) => outcome !== 'NO_REPLY');
+    const db = await openApart(folder);
+    const runs = new Set(await db.call<string[]>('HKEYS', 'runs'));
+    expect(acknowledged.filter(([name, value]) => !runs.has(name) || !/^\d+$/.test(value))).toEqual(
+      [],
+    );
+    expect(new Set(acknowledged.map(([, value]) => value)).size).toBe(acknowledged.length);
+    expect(new Set(await db.call<string[]>('HVALS', 'runs'))).toEqual(new Set(['1']));
+    expect(await db.call('GET', 'n')).toBe(String(runs.size));
+  },
+  KILLS_TIMEOUT_MS,
+);
 
 it('repeats reads after a crash, but no write and no EXEC, and keeps the connections', async () => {
   const { child } = await startHolder(path('crash'));

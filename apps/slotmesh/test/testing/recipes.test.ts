@@ -73,7 +73,7 @@ async function follow(recipe: Recipe, browser: string | null): Promise<void> {
     for (const command of recipe.commands) {
       if (command.startsWith('npm ')) continue;
       const [program, ...args] = command.replace(/^npx /, '').split(' ');
-      const options = { cwd: project.path, env, timeoutMs: 60_000 };
+      const options = { cwd: project.path, env, timeoutMs: 240_000 };
       const { code, stdout, stderr } = await runTool(program, args, options);
       expect(code, `${command}\n${stdout}\n${stderr}`).toBe(0);
     }

@@ -89,7 +89,8 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     const isOfShard = (node: NodeIndex): boolean =>
       topology.primaryOf(node) === self || topology.shardIdOf(node) === topology.shardIdOf(self);
     return [...topology.nodes()].some(
-      (node) => node !== self && isOfShard(node) && (topology.isPfail(node) || topology.isFail(node)),
+      (node) =>
+        node !== self && isOfShard(node) && (topology.isPfail(node) || topology.isFail(node)),
     );
   }
 
