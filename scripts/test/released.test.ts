@@ -219,6 +219,8 @@ describe('the formats that began with 139cf5d6', () => {
 
   it('opens append-only files, durable records, users, and the databases of the proxy', async () => {
     const nodes = await startShard();
+    // A primary closes a connection whose reply it cannot confirm in time.
+    for (const one of nodes) one.on('error', () => undefined).options.retryStrategy = () => 100;
     const read = () => Promise.any(nodes.map(async (one) => [one, await one.get('last')] as const));
     await expect.poll(async () => (await read())[1], { timeout: 90_000 }).toBe('durable');
     const [primary] = await read();

@@ -32,7 +32,8 @@ export const COLLECTIONS: readonly Mutant[] = [
         replace: 'return ref;',
       },
     ],
-    options: COLLECTED,
+    // This bug corrupts memory, and in many runs a walk of a collection then never ends. With this delay the first seed finds it before.
+    options: { ...COLLECTED, delay: { minMs: 1, meanMs: 8 } },
     foundBy: ['C6', 'A12', 'Q5'],
     seedsMean: 1,
     seedsMax: 10,

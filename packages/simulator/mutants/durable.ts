@@ -321,6 +321,11 @@ const ROWS: readonly Row[] = [
         find: 'if (epoch <= topology.configEpochOf(predecessor)) {',
         replace: 'if (true) {',
       },
+      {
+        file: `${RULES}/resignation.ts`,
+        find: "if (stall?.cause === 'not-member') return 0;",
+        replace: '',
+      },
     ],
     options: runs('member-crash'),
     foundBy: ['N4'],

@@ -277,6 +277,8 @@ export const SERVER: readonly Mutant[] = [
         find: 'cluster?.dataLoaded(!isVouchedFor && !hasData(server, loaded));',
         replace: 'cluster?.dataLoaded(!isVouchedFor && loaded === null);',
       },
+      // The comparison of copies would make it step down all the same.
+      { file: 'server/src/first-data.ts', find: 'copies?.dataLoaded(loaded);', replace: '' },
     ],
     options: EMPTIED,
     foundBy: ['D7', 'C3'],

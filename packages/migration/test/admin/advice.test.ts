@@ -148,8 +148,11 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
     code: 'VIEWS_DIFFER',
     *scene() {
       const site = Site.formed(1, 2, { ...QUICK, 'cluster-blacklist-ttl': '1' });
+      // Otherwise the ban may reach node 0 before the tool has read its table.
+      site.servers.setCut(0, 1, true);
       site.call(1, 'CLUSTER', 'FORGET', site.id(2));
       yield site;
+      site.servers.setCut(0, 1, false);
       site.operate({ name: 'add-node', address: site.address(2), replicaOf: null });
     },
   },
