@@ -178,6 +178,7 @@ export const CLIENTS: readonly Mutant[] = [
         replace: ".word('ENTRIESREAD').integer(0)",
       },
     ],
+    options: { applications: { types: ['stream'] } },
     foundBy: ['C17', 'C2', 'C1'],
     seedsMean: 4,
   }),
