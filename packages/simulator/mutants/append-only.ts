@@ -309,6 +309,12 @@ export const APPEND_ONLY: readonly Mutant[] = [
         find: '!topology.isVoter(node)',
         replace: 'false',
       },
+      // Otherwise it would step down when the replica asks for data.
+      {
+        file: 'server/src/copies/copy-guard.ts',
+        find: '(isInTime || cluster.core.withholdsData);',
+        replace: 'isInTime && cluster.core.withholdsData;',
+      },
     ],
     script: 'crash-after-promotion',
   },

@@ -38,8 +38,8 @@ export const STRANGERS: readonly Mutant[] = [
       },
       {
         file: 'server/src/replication/replica-identities.ts',
-        find: 'if (replica === undefined || this.#informed.has(session)) return false;',
-        replace: 'return false;',
+        find: 'this.#informed.has(session)) return false;',
+        replace: 'Boolean(session)) return false;',
       },
     ],
     options: ADDRESSES_REUSED,
