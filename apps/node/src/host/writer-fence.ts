@@ -1,7 +1,7 @@
 // Hot path (per turn with writes). Stops a server that is no longer the only writer of its files, before it damages one.
 //
 // That happens where no lock works: beside an earlier release in another container, on a network file system without locks, or after
-// somebody has deleted the lock file. The other writer leaves one of two traces: its lock in the place of ours, or bytes at the end of
+// the lock file was deleted. The other writer leaves one of two traces: its lock has replaced ours, or it has appended to
 // our append-only file. From then on every change of a file fails, so the server refuses writes as it does on a broken disk.
 
 import { closeSync, fstatSync, openSync } from 'node:fs';

@@ -2,7 +2,7 @@
 // The process id decides only for the lock of a release up to f5cd44a6, and where no proof works. Then a living holder can lose its
 // lock, so writers check {@link HeldLock.isTaken}.
 //
-// Taking over from the dead without two winners. Say A is dead and B and C start together. Whoever wants to replace A's
+// Only one contender may replace a stale lock. Say its holder A is dead, and B and C start together. A process that replaces A's
 // lock file must first create `<file>.lock.<A's word>`, which only one can. B gets it, looks again that the lock is still
 // A's, and renames its own lock file over it. C cannot create the claim; or it does so after B has removed it, and then
 // sees on its second look that the lock is B's. If B dies holding the claim, the next one needs a claim on *B's* claim,
@@ -31,7 +31,7 @@ import type { Proof } from './proof.ts';
 
 /** The first that works is used. */
 const PROOFS: readonly Proof[] = [flock, listeningSocket];
-/** How often the files may change under our eyes before that is reported. Each round means that somebody else won. */
+/** How often a contender retries after another process has changed the lock files. */
 const ATTEMPTS_MAX = 100;
 /** A file that names nobody may be another process's, half written. After this time it is not. */
 const UNFINISHED_MS_MAX = 60_000;
@@ -94,7 +94,7 @@ export class HeldLock {
     });
   }
 
-  /** Safe to call again, and where the file has gone or is somebody else's by now. */
+  /** Idempotent. It leaves a lock file of another holder in place. */
   release(): void {
     try {
       for (const lockPath of this.#lockPaths.splice(0).reverse()) {
@@ -136,7 +136,7 @@ class Contest {
     throw new FileError('lock', lockPath, { code: 'EAGAIN' });
   }
 
-  /** Replaces the dead `holder`'s lock; false: somebody else was faster, look again. */
+  /** Replaces the dead `holder`'s lock; false if another contender was first, so the caller retries. */
   #takeOver(path: string, holder: Holder): boolean {
     const lockPath = lockPathOf(path);
     const claims: string[] = [];

@@ -46,7 +46,7 @@ export function readHolder(path: string): Holder | null {
   // A torn file has lost its word. Its inode number takes that place, so that all contenders create the same claim.
   if (isTorn(text)) return { pid: 0, identity: '', word: `torn-${inode}` };
   const holder = parseHolder(text);
-  // Not ours to judge: somebody's file of the same name must not be replaced.
+  // An unrelated file with the same name must not be replaced.
   if (holder === null) throw new FileError('lock', path, { code: 'NOT_A_LOCK' });
   return holder;
 }

@@ -1,4 +1,4 @@
-// A primary that cannot serve, and has lost a replica, may have a successor and never hear of it. It cannot answer MOVED, so it has to make
+// A primary that cannot serve, and has lost a replica, may have a successor without learning of it. It cannot answer MOVED, so it has to make
 // its clients ask another node. Each kind of client needs another push:
 //
 //   ioredis              asks a random node of its last CLUSTER SLOTS after CLUSTERDOWN. So that reply names the failed replicas too.

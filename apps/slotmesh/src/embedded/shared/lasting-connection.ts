@@ -156,7 +156,7 @@ export class LastingConnection implements DatabaseConnection {
     if (this.#backend !== backend || this.#closed !== null) void inner.close();
   }
 
-  /** A read before such a write fails too, because it would now see what came after it. */
+  /** A read before such a write fails too, because a retry could see the effect of that later write. */
   #giveUpUncertainCalls(): void {
     const state = this.#state.copy();
     const reads: Call[] = [];

@@ -1,4 +1,4 @@
-// Where the processes of a shared folder find each other. Whoever has the lock `slotmesh-shared.lock` is the holder, and listens on a
+// Where the processes of a shared folder find each other. The process that has the lock `slotmesh-shared.lock` is the holder, and listens on a
 // socket that is named after the lock's word.
 //
 // The socket is in a temporary folder that only this user can enter, because `fs.cp` and some file watchers fail on a socket. A process

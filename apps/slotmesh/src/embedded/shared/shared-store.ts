@@ -38,7 +38,7 @@ export class SharedStore implements Store {
   readonly #parts: StoreParts & { readonly folder: string };
   readonly #connections = new Set<LastingConnection>();
   readonly #scripts = new KnownScripts();
-  /** The free port is this process's own, so `db.url` stays valid whoever holds the folder. */
+  /** The free port is this process's own, so `db.url` stays valid when the holder changes. */
   readonly #ports = new RelayPorts(() => this.stream('port'));
   /** Set as soon as it is found. Connections use it from `#backend` on. */
   #role: Role | null = null;
