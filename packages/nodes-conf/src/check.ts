@@ -17,6 +17,7 @@ export function checkConf(conf: NodesConf): void {
   for (const handover of conf.handovers ?? []) checkHandover(handover);
   if (conf.durable !== undefined) checkDurable(conf.durable);
   if (conf.stoppedAt !== undefined) checkStop(conf.stoppedAt);
+  if (conf.starts !== undefined) checkStarts(conf.starts);
   checkNodes(conf.nodes);
 }
 
@@ -30,6 +31,11 @@ export function checkDurable(word: string, line = 0): string {
 export function checkStop(word: string, line = 0): string {
   if (typeof word === 'string' && /^[\w/]+$/.test(word)) return word;
   throw new NodesConfError('BAD_VARS', line, 'the position of the last stop is not one plain word');
+}
+
+export function checkStarts(word: string, line = 0): string {
+  if (typeof word === 'string' && /^[\w/;-]+$/.test(word)) return word;
+  throw new NodesConfError('BAD_VARS', line, 'the positions of the starts are not one plain word');
 }
 
 /** `lineOf` gives the line of a node of the list, 0 where there are no lines. */

@@ -35,6 +35,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   if (conf.handovers?.length) fields.push(VARS.handovers, formatHandovers(conf.handovers));
   if (conf.durable !== undefined) fields.push(VARS.durable, conf.durable);
   if (conf.stoppedAt !== undefined) fields.push(VARS.stoppedAt, conf.stoppedAt);
+  if (conf.starts !== undefined) fields.push(VARS.starts, conf.starts);
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));
   return fields.join(' ');
 }

@@ -20,13 +20,14 @@ export interface NodesConfJson {
   readonly handovers?: readonly { readonly targetId: string; readonly slots: string }[];
   readonly durable?: string;
   readonly stoppedAt?: string;
+  readonly starts?: string;
 }
 
 /** The configuration as a value that JSON can hold. */
 export function nodesConfToJson(conf: NodesConf): NodesConfJson {
   if (!Array.isArray(conf?.nodes)) throw wrongType('a configuration', 'a NodesConf', conf);
   const nodes = conf.nodes.map((node) => ({ ...node, slots: node.slots.toString() }));
-  const { currentEpoch, lastVoteEpoch, wasReset, durable, stoppedAt } = conf;
+  const { currentEpoch, lastVoteEpoch, wasReset, durable, stoppedAt, starts } = conf;
   const handovers = conf.handovers?.map((one) => ({ ...one, slots: one.slots.toString() }));
   return {
     nodes,
@@ -36,6 +37,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     ...(handovers && { handovers }),
     ...(durable && { durable }),
     ...(stoppedAt && { stoppedAt }),
+    ...(starts && { starts }),
   };
 }
 
@@ -55,6 +57,7 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     }),
     ...(fields.has('durable') && { durable: text(fields.get('durable'), 'durable') }),
     ...(fields.has('stoppedAt') && { stoppedAt: text(fields.get('stoppedAt'), 'stoppedAt') }),
+    ...(fields.has('starts') && { starts: text(fields.get('starts'), 'starts') }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);

@@ -22,6 +22,8 @@ export interface NodesConf {
   readonly durable?: string;
   /** The replication position at which a primary was stopped in good order, as one word that the server reads. Missing: it was not. */
   readonly stoppedAt?: string;
+  /** The replication positions that a primary has loaded at its latest starts, as one word that the server reads. */
+  readonly starts?: string;
 }
 
 /** A slot on its way to or from another node. */

@@ -2,7 +2,7 @@
 // those of Redis and Valkey do not. Format: nodes.conf of Redis 3.0 to 8 and Valkey 7.2 to 9.
 
 import { wrongType } from '@slotmesh/crc16-slots/internal';
-import { checkDurable, checkNodes, checkStop } from './check.ts';
+import { checkDurable, checkNodes, checkStarts, checkStop } from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';
 import { readHandovers } from './handovers.ts';
@@ -23,6 +23,7 @@ export const VARS = {
   handovers: 'slotmesh-handovers',
   durable: 'slotmesh-durable',
   stoppedAt: 'slotmesh-stopped',
+  starts: 'slotmesh-starts',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -162,6 +163,7 @@ export function readVars(
   const handovers = vars.get(VARS.handovers);
   const durable = vars.get(VARS.durable);
   const stoppedAt = vars.get(VARS.stoppedAt);
+  const starts = vars.get(VARS.starts);
   return {
     currentEpoch,
     lastVoteEpoch,
@@ -169,6 +171,7 @@ export function readVars(
     ...(handovers !== undefined && { handovers: readHandovers(handovers, line) }),
     ...(durable !== undefined && { durable: checkDurable(durable, line) }),
     ...(stoppedAt !== undefined && { stoppedAt: checkStop(stoppedAt, line) }),
+    ...(starts !== undefined && { starts: checkStarts(starts, line) }),
   };
 }
 

@@ -50,6 +50,7 @@ export function firstTable(
   if (conf !== null) {
     file.loadedDurable = conf.durable ?? '';
     file.loadedStop = conf.stoppedAt;
+    file.loadedStarts = conf.starts;
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
     saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });

@@ -26,6 +26,8 @@ export class TableFile extends ReplacedFile {
   loadedDurable = '';
   /** See `NodesConf.stoppedAt`. */
   loadedStop: string | undefined;
+  /** See `NodesConf.starts`. */
+  loadedStarts: string | undefined;
   readonly #lock: FileLock;
 
   /** Locks the file, and deletes what a crash has left beside it. Throws a FileFailure. */

@@ -4,7 +4,8 @@
 // 1. Before it leads, it waits a limited time for its replicas (offset-comparison.ts of gossip). That holds after each start, and after the
 //    promotion of a replica that has not synchronized since its start.
 // 2. It refuses a replica with a better copy, and steps down for it, however late that replica comes.
-// 3. If it has taken writes by then, or the replica cannot be elected, the replica keeps its copy in a file (set-aside.ts).
+// 3. If it has taken writes by then, or the replica cannot be elected, the replica keeps its copy in a file (set-aside.ts). That also
+//    holds after further restarts of the primary (start-points.ts).
 //
 // An operator overrules this by a rollback, a restore, FAILOVER FORCE or TAKEOVER, or ACCEPT-LOSS.
 
@@ -26,6 +27,13 @@ import { stampedId } from './history-stamp.ts';
 import { LoadedCopy } from './loaded-copy.ts';
 import { Introductions, type Offer, wordAt } from './offers.ts';
 import { SET_ASIDE, SetAside } from './set-aside.ts';
+import {
+  formatStartPoints,
+  parseStartPoints,
+  type StartPoint,
+  wasLeftBehind,
+  withStartPoint,
+} from './start-points.ts';
 
 /** Enough for replicas that are running to answer. */
 const SHORT_WAIT_MS = 1500;
@@ -82,9 +90,12 @@ export class CopyGuard implements ClusterFeature {
   #isPromoted = false;
   /** What nodes.conf says about a stop in good order. */
   #stopped: string | undefined;
+  /** While the data are in doubt, the last one is that of this process. */
+  #starts: readonly StartPoint[];
 
   constructor(parts: CopyGuardParts) {
     this.#parts = parts;
+    this.#starts = parseStartPoints(parts.file.loadedStarts);
     this.#setAside = new SetAside({ ...parts, persistence: parts.server.persistence });
   }
 
@@ -92,12 +103,17 @@ export class CopyGuard implements ClusterFeature {
 
   /** To be called before replication starts. */
   dataLoaded(data: LoadedData | null): void {
-    const { cluster, file } = this.#parts;
+    const { cluster, file, host } = this.#parts;
     const { topology } = cluster;
     const history = data?.history ?? null;
     this.#formerId = history?.id ?? null;
     this.#needsHistory = topology.replicasOf(topology.self).length > 0;
+    const earlier = this.#starts;
+    this.#starts = [];
     if (data?.isRollback || !cluster.core.options.recoverySilence) return;
+    if (this.#needsHistory || earlier.length > 0 || !topology.isPrimary(topology.self)) {
+      this.#starts = withStartPoint(earlier, { history, wallMs: host.time.wallMs() });
+    }
     this.#copy = new LoadedCopy(history);
     const hasStopped = file.loadedStop !== undefined;
     const isFromRdb = data !== null && data.isAppended !== true;
@@ -120,7 +136,12 @@ export class CopyGuard implements ClusterFeature {
   }
 
   saving(): Partial<NodesConf> {
-    return this.#stopped === undefined ? {} : { stoppedAt: this.#stopped };
+    const { topology } = this.#parts.cluster;
+    const hasStarts = this.#starts.length > 0 && topology.isPrimary(topology.self);
+    return {
+      ...(this.#stopped !== undefined && { stoppedAt: this.#stopped }),
+      ...(hasStarts && { starts: formatStartPoints(this.#starts) }),
+    };
   }
 
   // ---- events ------------------------------------------------------------------------------------------------------
@@ -199,6 +220,7 @@ export class CopyGuard implements ClusterFeature {
   trust(): void {
     if (this.#copy === null) return;
     this.#copy = null;
+    this.#starts = [];
     this.#offers.clear();
   }
 
@@ -342,15 +364,22 @@ export class CopyGuard implements ClusterFeature {
       const isComparable = judged.isBetter || offer.historyId === copy.history?.id;
       return refusalOfReplicas(isComparable && !this.#isRestore ? offer.historyId : null);
     }
-    if (judged.isBetter && !judged.isSetAside) {
+    const lacking = judged.isBetter ? copy : this.#earlierStartWithout(offer);
+    if (lacking !== undefined && !judged.isSetAside) {
       judged.isSetAside = true;
       log.warning(
-        `Replica ${offer.nodeId ?? 'without a node id'} has offset ${offer.offset}, and this primary has loaded only ${copy.offset}. It continues without those writes`,
+        `Replica ${offer.nodeId ?? 'without a node id'} has offset ${offer.offset}, and this primary has loaded only ${lacking.history?.offset ?? 0}. It continues without those writes`,
       );
       return SET_ASIDE;
     }
     copy.isShared = true;
     return null;
+  }
+
+  #earlierStartWithout(offer: Offer): StartPoint | undefined {
+    const { topology } = this.#parts.cluster;
+    const shardId = topology.shardIdOf(topology.self);
+    return this.#starts.slice(0, -1).find((point) => wasLeftBehind(offer, point, shardId));
   }
 
   #judge(offer: Offer, copy: LoadedCopy): Judged {

@@ -25,12 +25,16 @@ function hex(value: number, digits: number): string {
   return bounded.toString(16).padStart(digits, '0');
 }
 
+function timeOf(id: string): number {
+  return Number.parseInt(id.slice(-TIME_DIGITS), 16);
+}
+
 /** `formerId` names the history that the new one continues. The new one is later, even if the clock was set back. */
 export function stampedId(randomId: string, stamp: Stamp, formerId: string | null): string {
   const { shardId, configEpoch, wallMs } = stamp;
   if (shardId === '') return randomId;
   const isStamped = formerId !== null && isOfShard(formerId, shardId);
-  const formerMs = isStamped ? Number.parseInt(formerId.slice(-TIME_DIGITS), 16) : -1;
+  const formerMs = isStamped ? timeOf(formerId) : -1;
   return [
     randomId.slice(0, RANDOM_DIGITS),
     shardId.slice(0, SHARD_DIGITS),
@@ -48,4 +52,9 @@ export function isOfShard(id: string, shardId: string): boolean {
 export function isLater(id: string, thanId: string, shardId: string): boolean {
   const areStamped = isOfShard(id, shardId) && isOfShard(thanId, shardId);
   return areStamped && id.slice(RANK_AT) > thanId.slice(RANK_AT);
+}
+
+/** The id must have a stamp. */
+export function beganBefore(id: string, wallMs: number): boolean {
+  return timeOf(id) < wallMs;
 }

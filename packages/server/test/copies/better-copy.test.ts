@@ -196,6 +196,31 @@ describe('a better copy that comes late', () => {
     reader.until(() => reader.ask(0, 'LLEN b') === 20);
   });
 
+  it.each([
+    ['durable, always', 'an older folder', 12],
+    ['always', 'no data', 2],
+  ])('%s: is kept in a file after more restarts of a primary with %s', (mode, damage, length) => {
+    const shard = late(mode, damage);
+    for (let i = 0; i < 2; i++) {
+      shard.ask(0, 'RPUSH b other');
+      shard.kill(0);
+      shard.start(0);
+      shard.advance(LATE_MS);
+    }
+    shard.start(3);
+    expect(shard.whole()).toEqual([length, length]);
+    expect(shard.setAside(3)).toHaveLength(1);
+
+    // A copy that continues the primary's data is not set aside.
+    shard.push(1);
+    shard.kill(3);
+    shard.ask(0, 'RPUSH b other');
+    shard.kill(0);
+    shard.start(0, 3);
+    expect(shard.whole()).toEqual([length + 2, length + 2]);
+    expect(shard.setAside(3)).toHaveLength(1);
+  });
+
   it('replaces a replica with an older folder that was elected meanwhile', () => {
     const directives = { ...ALWAYS, 'cluster-replica-validity-factor': '0' };
     const shard = new Shard({ primaries: 3, replicas: 1, directives });
