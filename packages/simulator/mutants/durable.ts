@@ -166,6 +166,20 @@ const ROWS: readonly Row[] = [
     seedsMean: 2,
   },
   {
+    name: 'registers-not-loaded',
+    breaks: 'A keeper starts without the answers that its intact nodes.conf has.',
+    edits: [
+      {
+        file: `${SERVER}/saved-state.ts`,
+        find: '? { registers, kept } : null',
+        replace: '? { registers: [], kept } : null',
+      },
+    ],
+    options: runs('member-crash'),
+    foundBy: ['N9'],
+    seedsMean: 1,
+  },
+  {
     name: 'promise-not-stored',
     breaks: 'A keeper forgets in a restart which term it has promised.',
     edits: [

@@ -32,7 +32,6 @@ import { changed, hasNothing, hasOrphanedKeys, stateOf, unsavedTable } from './l
 import { order } from './operators/operator.ts';
 import { adopt, bringForward, repair } from './operators/repair.ts';
 import { closeSlots } from './operators/resharding.ts';
-import type { Assumption } from './options.ts';
 import type { Story } from './story.ts';
 import { publishEverywhere } from './workloads.ts';
 import { type End, NODES_FILE, type SimNode } from './world/contract.ts';
@@ -159,11 +158,6 @@ export class Phases {
     yield restMs(world.options);
     if (beyond.some((assumption) => assumption !== 'tcp')) world.history.writes.forgetLosses();
     this.#monitor.resume();
-  }
-
-  /** For a last phase: see `Monitor.suspend`. */
-  breakAssumption(assumption: Assumption): void {
-    this.#monitor.suspend(assumption);
   }
 
   /** The audit of the judge `nodes`. */

@@ -51,7 +51,7 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
     title: 'What a keeper answers is on its disk, and never goes back',
     source: 'Paxos Made Simple (Lamport, 2001), 2.5',
     assumes: ['disk'],
-    watch() {
+    watch({ history }) {
       /** By node id and shard. */
       const answers = new Map<string, Map<string, Register>>();
       /** By their text, which most answers and files repeat. */
@@ -74,6 +74,10 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
           const lost = [...(answers.get(node.id)?.values() ?? [])].find(
             (sent) => !covers(loaded, sent),
           );
+          if (history.restoredFolders.delete(node) && lost) {
+            answers.delete(node.id);
+            return history.tally.excuse('N9', 'older-folder');
+          }
           return lost && `has forgotten its answer with term ${lost.promisedTerm}`;
         },
       };

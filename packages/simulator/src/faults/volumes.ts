@@ -59,7 +59,7 @@ export const VOLUME: Fault = fault({
 });
 
 /** `recent` was made in the cluster at rest, `earlier` amid the faults. The node is down. */
-type Damage = (recent: Backup, earlier: Backup, dice: Dice) => void;
+type Damage = (recent: Backup, earlier: Backup, dice: Dice, world: ClusterWorld) => void;
 
 function restoreData({ node, data, appended }: Backup): void {
   node.loseDataFile();
@@ -71,9 +71,10 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
   'loses its data': ({ node }) => node.loseDataFile(),
   'gets older data': restoreData,
   'gets much older data': (_recent, earlier) => restoreData(earlier),
-  'gets an older folder': (recent) => {
+  'gets an older folder': (recent, _earlier, _dice, { history }) => {
     restoreData(recent);
     recent.node.disk.files.restore(recent.table);
+    history.restoredFolders.add(recent.node);
   },
   'gets a shortened file': (recent, _earlier, dice) => {
     const disk = recent.node.appendDisk;
@@ -97,7 +98,6 @@ export function* damageVolume(phases: Phases, slot: number): Story {
   const replicas = world.nodes.filter((node) => idOfPrimary(node) === primary?.id);
   if (primary === undefined || replicas.length === 0) return;
   phases.enter('drilling');
-  phases.breakAssumption('disk');
   yield* new VolumeDrill(world, [primary, ...replicas], slot).play();
 }
 
@@ -134,7 +134,7 @@ class VolumeDrill {
     const isLate = dice.chance(0.4);
     world.note('drill', `${victim.index} ${what}; ${namesOf(others) || 'no others'} restart`);
     yield* this.#stop([victim, ...others], dice.chance(0.5));
-    damage(recent, earlier, dice);
+    damage(recent, earlier, dice, world);
     victim.start();
     for (const node of others) {
       const delayMs = timeouts(world, dice, 0.01, 0.5);

@@ -27,6 +27,7 @@ export const EXCUSED_RULES = {
   'ended-script': 'C13',
   'unsure-definition': 'U2',
   'unsaved-data-id': 'N6',
+  'older-folder': 'N9',
   'beyond-tcp': 'A10 A11 A17b B1',
   'beyond-disk': 'A2 A4 A5 A7 A17 C3 C5 C7 C8 D1 M1 N9 Q8',
   'beyond-bus': 'A2 A4 A5 A6 A10 A11 A15 A17b B1 C3 C5 C7 C8 D6 L6 M1 Q5 S31',

@@ -31,6 +31,8 @@ export class History {
   readonly formerIds: Set<string> = new Set();
   /** Nodes that may run with an older state than the one that they have announced. */
   readonly rewound: Set<SimNode> = new Set();
+  /** Nodes whose next start reads the nodes.conf of a backup. */
+  readonly restoredFolders: Set<SimNode> = new Set();
   /**
    * Slots that an operator has taken from their owner. The protocol cannot announce that a slot has no owner, so other nodes
    * go on naming the old one, and the repair gives the slots back.

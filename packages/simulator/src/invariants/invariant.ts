@@ -74,7 +74,6 @@ export class InvariantError extends Error {
 interface Check {
   readonly id: string;
   readonly event: string;
-  readonly assumes: readonly Assumption[];
   readonly ask: (...event: unknown[]) => unknown;
 }
 
@@ -99,8 +98,8 @@ export class Monitor {
       for (const [event, ask] of Object.entries(watch(world))) {
         const checks = this.#checksOf(event);
         handlers[event] ??= (node, ...details) => judge(checks, node, details);
-        if (broken !== undefined) this.#suspended.push({ id, event, assumes, ask });
-        else this.#arm({ id, event, assumes, ask });
+        if (broken !== undefined) this.#suspended.push({ id, event, ask });
+        else this.#arm({ id, event, ask });
       }
     }
     const settled = this.#checksOf('settled');
@@ -111,14 +110,6 @@ export class Monitor {
         this.#scanIfDue(node);
       },
     };
-  }
-
-  /** A late fault breaks this assumption, so the checks that need it end here. */
-  suspend(assumption: Assumption): void {
-    for (const checks of this.#checks.values()) {
-      const kept = checks.filter(({ assumes }) => !assumes.includes(assumption));
-      checks.splice(0, checks.length, ...kept);
-    }
   }
 
   /** All assumptions hold again. The suspended checks have seen no event, so each node starts now for them. */
