@@ -173,7 +173,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       const own = this.#ownMessages.splice(0);
       for (const message of own) this.#receive(context.facts.self().node, message);
       this.#followShard();
-      const isBacked = this.#election.advance(this.holdsReplies ? null : this.record);
+      const followed = this.holdsReplies ? null : this.record;
+      const isVouchedFor = followed !== null && this.#campaign?.isMember(followed) === true;
+      const isBacked = this.#election.advance(followed, isVouchedFor);
       if (this.record !== null) this.#advance(this.record, isBacked);
       this.#followShard();
     } while (this.#ownMessages.length > 0);

@@ -99,13 +99,19 @@ export class Election {
     this.#tellShard({ kind: 'resign', chosen: record });
   }
 
-  /** Takes the next step. `record` is null unless this node is a replica. Returns whether it may ask for a term now. */
-  advance(record: ShardRecord | null): boolean {
+  /**
+   * Takes the next step. `record` is null unless this node is a replica. Returns whether it may ask for a term now.
+   * `isVouchedFor`: the keepers name it as a member. A primary may fail before it has announced the record that admits a replica.
+   */
+  advance(record: ShardRecord | null, isVouchedFor = false): boolean {
     const { facts, electionFacts, registers } = this.#context;
     const register = record === null ? undefined : registers.all.get(record.shard);
     if (register !== undefined) this.#rivals.note(register);
     const primary = record === null ? null : electionFacts.primary();
-    this.cause = record === null || primary === null ? null : this.#causeToStand(record, primary);
+    this.cause =
+      record === null || primary === null
+        ? null
+        : this.#causeToStand(record, primary, isVouchedFor);
     const isStanding = record !== null && primary !== null && this.cause !== null;
     // The other members need this offset before they count this node's backing.
     if (!isStanding) this.#backedMs = null;
@@ -123,10 +129,11 @@ export class Election {
     return this.#context.electionFacts.lossOf(node);
   }
 
-  #causeToStand(record: ShardRecord, primary: string): Loss | null {
+  #causeToStand(record: ShardRecord, primary: string, isVouchedFor: boolean): Loss | null {
     const { facts, electionFacts, registers } = this.#context;
     const loss = this.#lossOf(primary);
-    if (loss === null || record.phase !== 'on' || !hasMember(record, facts.self())) return null;
+    if (loss === null || record.phase !== 'on') return null;
+    if (!isVouchedFor && !hasMember(record, facts.self())) return null;
     if (!electionFacts.mayStand() || (loss === 'resigned' && electionFacts.isDiskFailing())) {
       return null;
     }

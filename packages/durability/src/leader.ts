@@ -132,10 +132,9 @@ export class Leader {
     const chosen = this.record === null ? [] : this.#replicasOf(this.record);
     // If this node's disk hangs, a member that may be alive has to stay one, so that it can take over.
     const { electionFacts, options, nowMs } = this.#context;
-    const dropsLiving = chosen.some(({ node }) => {
-      const isKept = record.members.some((one) => one.node === node);
-      return !isKept && electionFacts.lossOf(node) !== 'refused';
-    });
+    const dropsLiving = droppedFrom(chosen, record).some(
+      ({ node }) => electionFacts.lossOf(node) !== 'refused',
+    );
     const waitMs = dropsLiving ? FIRST_WAIT_FACTOR * options.downAfterMs : Number.NEGATIVE_INFINITY;
     this.#ownFirstUntilMs = nowMs + waitMs;
     this.followers.setMembers([...chosen, ...this.#replicasOf(record)]);
@@ -243,8 +242,11 @@ export class Leader {
 
 /** Whether a change could leave the shard without a successor: see roll-call.ts. */
 function isRisky(record: ShardRecord, next: ShardRecord): boolean {
-  const isKept = ({ node }: Member): boolean => next.members.some((one) => one.node === node);
-  return next.keepers !== record.keepers || !record.members.every(isKept);
+  return next.keepers !== record.keepers || droppedFrom(record.members, next).length > 0;
+}
+
+function droppedFrom(members: readonly Member[], next: ShardRecord): Member[] {
+  return members.filter(({ node }) => !next.members.some((one) => one.node === node));
 }
 
 function differ<Item>(a: readonly Item[], b: readonly Item[]): boolean {
