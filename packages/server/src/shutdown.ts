@@ -75,6 +75,7 @@ export class Shutdown {
     const finish = (mayEnd: boolean): void => {
       if (!mayEnd) {
         persistence.isEnding = false;
+        persistence.isFinishing = false;
         replication.pause(false);
         processor.resumeWrites('shutdown');
       }
@@ -136,6 +137,7 @@ export class Shutdown {
     const { persistence, log, replication } = this.#parts;
     // The offset in the file must be the last one that replicas hear of, so that they can continue from it.
     replication.pause(true);
+    persistence.isFinishing = true;
     if (!this.saves(request) || persistence.isLoading) {
       // The old file stays.
       persistence.cancelSave(() => done(true));

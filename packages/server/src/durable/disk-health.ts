@@ -5,7 +5,7 @@ import type { DurableParts } from './parts.ts';
 import { durableOptions } from './settings.ts';
 
 export class DiskHealth {
-  /** The append-only file has held replies back for as long as a silent node is waited for. nodes.conf fails its save instead. */
+  /** The append-only file or the last save of a shutdown has held replies back for as long as a silent node is waited for. nodes.conf fails its save instead. */
   isHanging = false;
   readonly #parts: DurableParts;
   readonly #watch = new ProgressWatch();
@@ -22,9 +22,8 @@ export class DiskHealth {
   /** What is wrong, as a sentence; null if nothing is. It reports a slow file long before that counts as hanging. */
   get trouble(): string | null {
     const seconds = (this.#watch.stalledMs / 1000).toFixed(1);
-    return this.#isSlow
-      ? `The append-only file has made no progress for ${seconds} seconds`
-      : this.#failure;
+    const what = this.#parts.server.persistence.isFinishing ? 'final save' : 'append-only file';
+    return this.#isSlow ? `The ${what} has made no progress for ${seconds} seconds` : this.#failure;
   }
 
   get #failure(): string | null {
@@ -45,7 +44,7 @@ export class DiskHealth {
     // The file gets the writes of a script at its end, and a replica has no file between a full synchronization and its rewrite.
     const isExcused = server.processor.availability.isBusy || cluster.isLoading;
     const position = isExcused || feed.failure !== null ? null : feed.blockedAt;
-    this.#watch.look(server.clocks.clusterNow(), position);
+    this.#watch.look(server.clocks.clusterNow(), server.persistence.finalProgress ?? position);
     const { memberTimeoutMs, downAfterMs } = durableOptions(server.config);
     const isSlow = this.#watch.stalledMs >= memberTimeoutMs;
     // If nodes.conf hangs too, that should be known before a failover needs it.

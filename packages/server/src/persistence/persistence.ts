@@ -94,6 +94,8 @@ export class Persistence implements PersistencePort {
   guarantor: DataGuarantor | null = null;
   /** The server is shutting down, so `rdb-key-save-delay` does not apply. */
   isEnding = false;
+  /** The shutdown waits for nothing but its files. */
+  isFinishing = false;
   /** The replication history in the last snapshot of a shutdown. A replica can still be promoted afterwards, which gives it a new one. */
   finalHistory: SavedHistory | null = null;
   /** For every snapshot: see {@link KeyPace}. */
@@ -272,6 +274,11 @@ export class Persistence implements PersistencePort {
 
   get isSaving(): boolean {
     return this.#save !== null;
+  }
+
+  /** A number that changes while the files of a shutdown make progress; null if no shutdown waits for them. */
+  get finalProgress(): number | null {
+    return this.isFinishing ? (this.#save?.pieceCount ?? -1) : null;
   }
 
   /** There are rules to save by, and the last save has failed. */

@@ -11,6 +11,8 @@ export class Save implements ByteSource {
   isInBackground = false;
   /** What the writer has thrown. */
   failure: unknown = null;
+  /** How many pieces the disk has asked for. */
+  pieceCount = 0;
   readonly writer: DatasetWriter;
   readonly startedMs: number;
   /** Called when nothing of the save is left to do. */
@@ -35,6 +37,7 @@ export class Save implements ByteSource {
 
   next(): Uint8Array | null {
     if (this.isCancelled) throw new Error('the save was cancelled');
+    this.pieceCount++;
     try {
       return this.#source.next();
     } catch (error) {

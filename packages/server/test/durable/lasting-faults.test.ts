@@ -75,6 +75,14 @@ describe('a disk that hangs', () => {
     expectLasting(cluster, cluster.successorOf(0)[0]);
   });
 
+  it('costs the primary its place if it hangs in the save of a shutdown', () => {
+    const cluster = start({});
+    cluster.slowDisk(0, '.rdb');
+    cluster.send(0, 'SHUTDOWN SAVE');
+    expectLasting(cluster, cluster.successorOf(0)[0]);
+    expect(String(cluster.ask(0, 'SET b 3'))).toContain('MOVED');
+  });
+
   it('keeps a primary from dropping the members that could replace it', () => {
     const cluster = start({});
     const { machine, port } = cluster.nodes[0];
@@ -135,6 +143,23 @@ it('a shard whose nodes are stopped together keeps all its members', () => {
   cluster.until(() => !cluster.nodes[0].isRunning);
   cluster.start(1, 2);
   expectLasting(cluster, cluster.successorOf(0)[0]);
+});
+
+it('a replica takes over whose primary could not announce its admission', () => {
+  const cluster = start({});
+  cluster.kill(1);
+  cluster.settled(2);
+  cluster.holdBack(2);
+  for (const node of [0, 1, 2]) cluster.slowDisk(node, 'nodes.conf', 100);
+  cluster.start(1);
+  const registerAt = (node: number) =>
+    [...(cluster.nodes[node].server.cluster?.durable?.machine.registers.values() ?? [])][0];
+  const isProposed = (node: number) =>
+    registerAt(node).accepted.members.length > registerAt(node).chosen.members.length;
+  cluster.until(() => isProposed(2));
+  cluster.isolate(0);
+  expect(cluster.successorOf(0)[0]).toBe(1);
+  expectLasting(cluster, 1);
 });
 
 describe('slow disks', () => {
