@@ -52,6 +52,8 @@ export interface CutOffPort {
   noteRefusal(): void;
   /** The error for this client's CLUSTER SLOTS; null if it gets the slots. */
   slotsRefusal(session: Session): string | null;
+  /** For this client's CLUSTER SLOTS: see `ViewOptions.doubted`. */
+  doubtedFor(session: Session): ReadonlyMap<NodeIndex, NodeIndex>;
   /** Whether this client has to be disconnected because of the library that it has named. */
   turnsAway(session: Session): boolean;
 }

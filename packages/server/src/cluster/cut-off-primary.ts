@@ -14,12 +14,13 @@
 
 import type { Session } from '@slotmesh/commands';
 import type { CommandProcessor, CutOffPort } from '@slotmesh/commands/internal';
-import type { NodeIndex } from '@slotmesh/topology';
+import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
 import type { Clocks } from '../runtime/clocks.ts';
 import type { Heartbeat } from '../runtime/heartbeat.ts';
 import type { Log } from '../runtime/host.ts';
 import type { ClusterNode } from './cluster-node.ts';
+import { doubtedPrimaries } from './doubted-primaries.ts';
 import type { ClusterFeature } from './features.ts';
 
 const SWEEP_MS = 1000;
@@ -47,6 +48,8 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   readonly #parts: CutOffParts;
   /** How many commands have got CLUSTERDOWN. */
   #refusalCount = 0;
+  /** How often redis-py has got the slots. */
+  #turn = 0;
   /** That count, when a client last got the slots from this node while it was cut off. */
   readonly #answered = new WeakMap<Session, number>();
   /** Null while this node keeps its clients. */
@@ -138,6 +141,33 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     if (former < this.#refusalCount || takesFirstAnswer) return ASK_ANOTHER;
     this.#answered.set(session, this.#refusalCount);
     return null;
+  }
+
+  /**
+   * redis-py would ask no other node, and an error would also keep it from the shards that serve. So it gets the nodes of a doubted shard
+   * as the primary in turn. A replica redirects it.
+   */
+  doubtedFor(session: Session): Map<NodeIndex, NodeIndex> {
+    const { topology, durable } = this.#parts.cluster;
+    const turn = REDIS_PY.test(session.libraryName) ? this.#turn++ : 0;
+    const doubted = new Map<NodeIndex, NodeIndex>();
+    for (const primary of doubtedPrimaries(topology, durable?.machine.liveRecords ?? [])) {
+      const shard = [primary, ...topology.replicasOf(primary)];
+      doubted.set(primary, shard[turn % shard.length]);
+    }
+    const rival = this.#rival;
+    if (rival !== null || this.isCutOff) doubted.set(topology.self, rival ?? topology.self);
+    return doubted;
+  }
+
+  /** The shard's last leader, if it may serve while this primary is down. This node can have a greater config epoch that it could not announce. */
+  get #rival(): NodeIndex | null {
+    const { topology, durable } = this.#parts.cluster;
+    const leader = durable?.isDown ? topology.find(durable.machine.record?.leader ?? '') : NO_NODE;
+    if (leader === NO_NODE || leader === topology.self) return null;
+    const mayServe =
+      topology.isPrimary(leader) || topology.isPfail(leader) || topology.isFail(leader);
+    return mayServe ? leader : null;
   }
 
   turnsAway(session: Session): boolean {

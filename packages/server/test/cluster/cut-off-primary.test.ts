@@ -105,7 +105,32 @@ describe('other nodes that may name a former primary', () => {
     expect(talk(cluster, ...handshake('node-redis', '6.3.1')).isClosed).toBe(true);
   });
 
-  it('so does a primary whose start hangs', () => {
+  it('a primary that serves names all nodes of a lost shard, and to redis-py each as the first', () => {
+    const cluster = new DurableCluster({ directives: { 'cluster-require-full-coverage': 'no' } });
+    const lost = cluster.shard.map((node) => cluster.idOf(node));
+    cluster.isolate(...cluster.shard);
+    cluster.advance(CUT_OFF_MS);
+    const namedTo = (library: string): string[] => {
+      const replies = cluster.send(1, ...handshake(library, '7.4.0'), 'CLUSTER SLOTS');
+      cluster.advance(20);
+      const [[, , ...nodes]] = replies[2] as [number, number, ...string[][]][];
+      return nodes.map((node) => node[2]);
+    };
+    expect(namedTo('ioredis').sort()).toEqual(lost.toSorted());
+    expect(lost.map(() => namedTo('ioredis')[0])).toEqual(lost.map(() => lost[0]));
+    expect(lost.map(() => namedTo('redis-py')[0]).sort()).toEqual(lost.toSorted());
+  });
+
+  it('a node that is cut off before it has led names the last leader', () => {
+    const cluster = new DurableCluster({ primaries: 1 });
+    cluster.isolate(1);
+    expect(cluster.ask(1, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+    cluster.advance(CUT_OFF_MS);
+    const [[, , first]] = cluster.ask(1, 'CLUSTER SLOTS') as [number, number, string[]][];
+    expect([first[2], cluster.ask(0, 'SET b 1')]).toEqual([cluster.idOf(0), 'OK']);
+  });
+
+  it('a primary whose start hangs sends its clients away', () => {
     const cluster = new DurableCluster({ primaries: 1 });
     cluster.kill(0);
     cluster.slowDisk(0, 'nodes.conf');

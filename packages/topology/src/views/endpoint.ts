@@ -23,8 +23,8 @@ export interface ViewOptions {
   readonly tlsCluster?: boolean;
   /** This node's replication offset in bytes. Default: the one in the table. */
   readonly selfOffset?: number;
-  /** This node cannot serve, and may be the one that has lost the others. CLUSTER SLOTS then names failed replicas too. */
-  readonly isCutOff?: boolean;
+  /** Primaries that may have an unknown successor, each with the node that CLUSTER SLOTS names first. It names their failed replicas too. */
+  readonly doubted?: ReadonlyMap<NodeIndex, NodeIndex>;
 }
 
 /**

@@ -33,7 +33,7 @@ export interface SlotsEntry {
 
 /**
  * The ranges in the order of their slots. Replicas that have failed or have no data (offset 0) are
- * left out, except the own ones of a node that is cut off: its clients know no other node to ask.
+ * left out, except those of a doubted primary: its clients may know no other node to ask.
  * The result changes only with {@link Topology.revision} and the options.
  */
 export function slotsView(topology: Topology, options: ViewOptions = {}): SlotsEntry[] {
@@ -54,11 +54,13 @@ function servingNodes(
   replicas: readonly NodeIndex[],
   options: ViewOptions,
 ): SlotsNode[] {
-  const namesAll = options.isCutOff === true && primary === topology.self;
+  const first = options.doubted?.get(primary);
+  const namesAll = first !== undefined;
   const available = replicas.filter(
     (node) => namesAll || (!topology.isFail(node) && shownOffset(topology, node, options) !== 0),
   );
-  return [primary, ...available].map((node) => slotsNode(topology, node, options));
+  const nodes = new Set([first ?? primary, primary, ...available]);
+  return [...nodes].map((node) => slotsNode(topology, node, options));
 }
 
 function slotsNode(topology: Topology, node: NodeIndex, options: ViewOptions): SlotsNode {

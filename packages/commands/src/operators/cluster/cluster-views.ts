@@ -103,7 +103,12 @@ export const clusterSlotsCommand: CommandHandler = inCluster((cluster, context, 
     return;
   }
   const { protocol } = reply;
-  const options = { ...viewOptions(cluster, context), isCutOff: cutOff?.isCutOff ?? false };
+  const options = viewOptions(cluster, context);
+  const doubted = cutOff?.doubtedFor(context.session);
+  if (doubted !== undefined && doubted.size > 0) {
+    reply.raw(encodeSlots(slotsView(topology, { ...options, doubted }), protocol));
+    return;
+  }
   const { endpointType, tlsClient, ipv6Client, selfOffset } = options;
   const inputs = [
     topology.revision,
@@ -112,7 +117,6 @@ export const clusterSlotsCommand: CommandHandler = inCluster((cluster, context, 
     tlsClient,
     ipv6Client,
     selfOffset === 0,
-    options.isCutOff,
   ];
   let last = slotsReplies.get(topology);
   if (!last?.inputs.every((input, i) => input === inputs[i])) {
