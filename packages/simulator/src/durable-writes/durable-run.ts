@@ -9,7 +9,7 @@ import { stateOf } from '../judge/key-state.ts';
 import { wordsOf } from '../judge/node-calls.ts';
 import { hasLastingFaults } from '../lasting/faults.ts';
 import { endureLastingFaults } from '../lasting/stage.ts';
-import { convergenceBoundMs, replicationBoundMs } from '../liveness/bounds.ts';
+import { convergenceBoundMs, replicationBoundMs, slowest } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import { isLive } from '../operators/operator.ts';
@@ -52,6 +52,8 @@ const BURST_MS = 30;
 const PATIENCE_MS = 20_000;
 /** More than the time between two scripts that were queued. */
 const SCRIPT_GAP_MS = 200;
+/** A leader spreads its keepers at its next beat after a machine has returned. */
+const SPREAD_MS = 500;
 
 export class DurableRun {
   readonly #world: ClusterWorld;
@@ -288,13 +290,18 @@ export class DurableRun {
     const world = this.#world;
     const [slot] = this.#slots;
     yield Math.max(0, world.history.ordersEndMs - world.nowMs);
-    yield this.#eventually('N4', () => {
+    const rest = this.#eventually('N4', () => {
       adopt(world, healedMs);
       this.#insist(healedMs);
       const verdict = disagreement(world) ?? this.#slowScript();
       closeSlots(world, verdict);
       return verdict ?? (turnOn(world) ? this.#outsider() : 'the mode does not start');
     });
+    yield rest;
+    if (world.options.machines) {
+      yield slowest(world.options, SPREAD_MS);
+      yield rest;
+    }
     const primary = primaryOf(world, slot) as SimNode;
     const replicas = replicasOf(world, primary);
     if (replicas.length <= Number(this.#hasMinimum)) return;
