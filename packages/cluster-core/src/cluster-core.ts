@@ -3,7 +3,7 @@
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { Failover, factsWithoutData } from '@slotmesh/failover';
+import { type Answering, decideAnswering, Failover } from '@slotmesh/failover/internal';
 import {
   type IgnoredReason,
   isInbound,
@@ -78,7 +78,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   readonly #gossip: Gossip;
   readonly #failover: Failover;
   readonly #failoverSink: FailoverSink;
-  readonly #facts: LocalFacts;
+  readonly #facts: Required<LocalFacts>;
   readonly #clusterState: ClusterState;
   readonly #lease: Lease;
   readonly #operator: Operator;
@@ -95,14 +95,17 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   #isStateStale = false;
   /** At the last check of the state. */
   #hasSlots = false;
+  #isInDoubt = false;
+  /** Of the last {@link decideAnswering}, so that a command only reads a field. */
+  #needsLease = true;
   /** See {@link succeed}. */
   #predecessor: NodeIndex = NO_NODE;
   /** See {@link followKeepers}. */
   #reliesOnKeepers = false;
   #skipsVotes = false;
 
-  constructor(parts: WithDefaults<ClusterCoreParts>) {
-    const { topology, random, facts = factsWithoutData, nowMs } = parts;
+  constructor(parts: WithDefaults<ClusterCoreParts> & { readonly facts: Required<LocalFacts> }) {
+    const { topology, random, facts, nowMs } = parts;
     const options = { ...clusterDefaults, ...parts.options };
     this.topology = topology;
     this.#facts = facts;
@@ -146,6 +149,19 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#gossip.options = options;
     this.#failover.options = this.#skipsVotes ? { ...options, replicaNoFailover: true } : options;
     this.#lease.invalidate();
+    this.#updateAnswering();
+  }
+
+  #updateAnswering(): Answering {
+    const answering = decideAnswering({
+      census: this.topology.census,
+      options: this.#options,
+      isInDoubt: this.#isInDoubt,
+      holdsReplies: this.#facts.hasDurableWrites(),
+      reliesOnKeepers: this.#reliesOnKeepers,
+    });
+    this.#needsLease = answering.needsLease;
+    return answering;
   }
 
   #noteSave(failure: string | null): void {
@@ -212,10 +228,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     const notify = (notice: ClusterNotice): void => void effects.push({ kind: 'notice', notice });
     const state = this.#clusterState;
     const formerReason = state.downReason;
-    // With durable writes a primary that was replaced acknowledges nothing, so it need not wait for that news.
-    if (this.#facts.hasDurableWrites?.()) state.forgetMinority();
-    state.needsMajority = !this.#reliesOnKeepers;
-    if (state.update(nowMs, topology, this.#options, this.#gossip.mayServe(nowMs))) {
+    this.#isInDoubt = !this.#gossip.mayServe(nowMs);
+    if (state.update(nowMs, topology, this.#options, this.#updateAnswering())) {
       notify({ kind: 'stateChanged', state: topology.clusterState });
     }
     const reason = state.downReason;
@@ -447,7 +461,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
 
   /** Whether the writes of clients may run now: by the lease, or because the shard {@link reliesOnKeepers}. */
   takesWrites(nowMs: Millis): boolean {
-    return this.#reliesOnKeepers || this.mayWrite(nowMs);
+    return !this.#needsLease || this.mayWrite(nowMs);
   }
 
   /** Whether the lease of this node allows writes now. Always true if the option is off. */

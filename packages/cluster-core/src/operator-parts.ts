@@ -1,4 +1,4 @@
-import type { Failover } from '@slotmesh/failover';
+import type { Failover } from '@slotmesh/failover/internal';
 import type { Gossip } from '@slotmesh/gossip/internal';
 import type { Topology } from '@slotmesh/topology';
 import type { LocalFacts } from './contract.ts';

@@ -2,7 +2,7 @@
 // of Valkey 9.1.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { Failover } from '@slotmesh/failover';
+import type { Failover } from '@slotmesh/failover/internal';
 import { normalizeIp } from '@slotmesh/gossip';
 import type { Gossip } from '@slotmesh/gossip/internal';
 import { type EffectSink, type Millis, unreachable } from '@slotmesh/machine';

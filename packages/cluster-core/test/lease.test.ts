@@ -93,6 +93,19 @@ describe('the lease', () => {
     expect(core.mayWrite(startMs + 200)).toBe(true);
   });
 
+  it('is waived and needed again at once, before the batch ends', () => {
+    const { core, nowMs } = new AnsweredNode(Number.POSITIVE_INFINITY);
+    expect(core.takesWrites(nowMs)).toBe(false);
+    for (const isWaived of [true, false]) {
+      core.followKeepers(isWaived, false);
+      expect(core.takesWrites(nowMs)).toBe(isWaived);
+    }
+    for (const lease of [false, true]) {
+      core.options = { ...core.options, lease };
+      expect(core.takesWrites(nowMs)).toBe(!lease);
+    }
+  });
+
   it('is always open if the option is off, or if there is no other voter', () => {
     const off = new AnsweredNode(Number.POSITIVE_INFINITY, { lease: false });
     off.run(5 * NODE_TIMEOUT_MS);

@@ -46,6 +46,13 @@ export class TestNode {
         primaryLinkUp: () => false,
         lastPrimaryInteractionMs: () => null,
         isLoading: () => false,
+        isDurable: () => true,
+        syncsEveryWrite: () => false,
+        isMember: () => null,
+        hasDurableWrites: () => false,
+        probesClosedLinks: () => false,
+        awaitsOffsetOf: () => null,
+        yieldsTo: () => true,
       },
     });
   }

@@ -176,7 +176,7 @@ export type FailoverNotice =
 /** CLUSTER FAILOVER, CLUSTER FAILOVER FORCE and CLUSTER FAILOVER TAKEOVER. */
 export type FailoverMode = 'graceful' | 'force' | 'takeover';
 
-/** What failover asks the rest of the node. Read only. */
+/** What failover asks the rest of the node. Read only. Pass all facts: leaving one out is deprecated, because its default turns a rule off. */
 export interface FailoverFacts {
   /**
    * The replication offset of a primary. For a replica: how much of its primary's stream it has
@@ -205,6 +205,9 @@ export interface FailoverFacts {
   keyCount(): number;
   keyCountInSlot(slot: number): number;
 }
+
+/** The facts as the rules take them: none is optional. */
+export type CompleteFacts = Required<FailoverFacts>;
 
 /** The part of the configuration that failover reads. It may be replaced while the node runs. */
 export interface FailoverOptions {

@@ -1,4 +1,4 @@
-import type { FailoverFacts, FailoverOptions } from './contract.ts';
+import type { CompleteFacts, FailoverFacts, FailoverOptions } from './contract.ts';
 
 /** The defaults of redis.conf, with the write lease. */
 export const failoverDefaults: FailoverOptions = Object.freeze({
@@ -22,3 +22,18 @@ export const factsWithoutData: FailoverFacts = Object.freeze({
   keyCount: () => 0,
   keyCountInSlot: () => 0,
 });
+
+/** Answers for the facts that a program has left out. Each question goes to `facts` anew, because programs may replace its methods. */
+export function withDefaultFacts(facts: FailoverFacts): CompleteFacts {
+  return {
+    replicationOffset: () => facts.replicationOffset(),
+    primaryLinkUp: () => facts.primaryLinkUp(),
+    lastPrimaryInteractionMs: () => facts.lastPrimaryInteractionMs(),
+    isLoading: () => facts.isLoading(),
+    keyCount: () => facts.keyCount(),
+    keyCountInSlot: (slot) => facts.keyCountInSlot(slot),
+    isDurable: () => facts.isDurable?.() ?? true,
+    syncsEveryWrite: () => facts.syncsEveryWrite?.() ?? false,
+    isMember: () => facts.isMember?.() ?? null,
+  };
+}

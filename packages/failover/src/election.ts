@@ -1,5 +1,5 @@
 // The candidate's side of an election ("Replica election and promotion" in the cluster
-// specification): whether a replica may stand, when it asks for votes, and which votes count. Votes
+// specification): when a replica that may stand (authority.ts) asks for votes, and which count. Votes
 // are kept as a set of voters for one election, so a vote that arrives twice, or that belongs to an
 // earlier election, changes nothing.
 
@@ -9,21 +9,20 @@ import {
   epochAfter,
   NO_NODE,
   type NodeIndex,
-  REPORT_VALIDITY_MULTIPLIER,
-  StatusBit,
   type Topology,
   voteValidityMs,
 } from '@slotmesh/topology';
+import { decideCandidacy } from './authority.ts';
 import type {
   Candidate,
+  CompleteFacts,
   ElectionPolicy,
   FailoverEffect,
-  FailoverFacts,
   FailoverObstacle,
   FailoverOptions,
   Rank,
 } from './contract.ts';
-import { dataAgeMaxMs, electionRetryMs, LATE_VOTES_MS } from './limits.ts';
+import { electionRetryMs, LATE_VOTES_MS } from './limits.ts';
 import type { ManualFailover } from './manual-failover.ts';
 import { electionPresets } from './rank.ts';
 
@@ -57,14 +56,14 @@ interface Attempt {
 
 export interface ElectionParts {
   readonly topology: Topology;
-  readonly facts: FailoverFacts;
+  readonly facts: CompleteFacts;
   readonly random: Random;
   readonly manual: ManualFailover;
 }
 
 export class Election {
   readonly #topology: Topology;
-  readonly #facts: FailoverFacts;
+  readonly #facts: CompleteFacts;
   readonly #random: Random;
   readonly #manual: ManualFailover;
   #attempt: Attempt | null = null;
@@ -121,17 +120,16 @@ export class Election {
     effects: EffectSink<FailoverEffect>,
   ): number | null {
     const topology = this.#topology;
-    const primary = topology.primaryOf(topology.self);
-    if (!this.#isNeeded(primary, options)) {
+    const facts = this.#facts;
+    const isManual = this.#manual.canStart;
+    const inheritedMs = this.#inheritedMs;
+    const obstacle = decideCandidacy({ topology, options, facts, nowMs, isManual, inheritedMs });
+    if (obstacle === 'notNeeded') {
       this.#obstacle = null;
       return null;
     }
-    const isManual = this.#manual.canStart;
-    const disqualification = isManual
-      ? this.#dataObstacle()
-      : this.#disqualification(nowMs, primary, options);
-    if (disqualification !== null) {
-      this.#reportObstacle(nowMs, options, disqualification, effects);
+    if (obstacle !== null) {
+      this.#reportObstacle(nowMs, options, obstacle, effects);
       return null;
     }
     const attempt = this.#currentAttempt(nowMs, options, effects);
@@ -156,116 +154,6 @@ export class Election {
     if (this.#countVotes(attempt) >= majority) return attempt.epoch;
     this.#reportObstacle(nowMs, options, 'waitingVotes', effects);
     return null;
-  }
-
-  /** Whether the primary needs a successor: it has slots, and it has failed or hands over. */
-  #isNeeded(primary: NodeIndex, options: FailoverOptions): boolean {
-    if (primary === NO_NODE || this.#topology.slotsOf(primary).count === 0) return false;
-    if (this.#manual.canStart) return true;
-    return this.#topology.isFail(primary) && !options.replicaNoFailover;
-  }
-
-  /** Why this replica must not be elected, even if a majority would vote for it. */
-  #disqualification(
-    nowMs: Millis,
-    primary: NodeIndex,
-    options: FailoverOptions,
-  ): FailoverObstacle | null {
-    if (!this.#topology.hasVoteMemory) return 'noVoteMemory';
-    const isDurable = (this.#facts.isMember?.() ?? null) !== null;
-    return (
-      (isDurable ? null : this.#ageObstacle(nowMs, primary, options)) ??
-      this.#dataObstacle() ??
-      (isDurable ? null : this.#syncObstacle()) ??
-      (this.#isCorroborated(nowMs, primary, options) ? null : 'uncorroborated')
-    );
-  }
-
-  #ageObstacle(nowMs: Millis, primary: NodeIndex, options: FailoverOptions): 'dataAge' | null {
-    const lastMs = this.#facts.lastPrimaryInteractionMs();
-    if (lastMs === null && !this.#holdsAnyOf(primary)) return 'dataAge';
-    if (this.#isBehind(nowMs, primary, options)) return 'dataAge';
-    if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';
-    return null;
-  }
-
-  /** If this replica won and then lost its power, the former primary would discard writes that only its own file has. */
-  #syncObstacle(): 'unsynced' | null {
-    const facts = this.#facts;
-    return facts.syncsEveryWrite?.() && facts.isDurable?.() === false ? 'unsynced' : null;
-  }
-
-  #dataObstacle(): FailoverObstacle | null {
-    return this.#facts.isMember?.() === false ? 'notAMember' : this.#loadingObstacle();
-  }
-
-  /**
-   * Whether the data here misses too much of what the primary accepted before it failed.
-   * redis-server also counts the time after the failure: if no replica can be elected for a while,
-   * the shard is down for good, although the data is no older.
-   */
-  #isOutdated(primary: NodeIndex, lastMs: Millis | null, options: FailoverOptions): boolean {
-    const topology = this.#topology;
-    if (options.replicaValidityFactor === 0) return false;
-    // The primary itself says that it lacks data.
-    if (topology.hasStatus(primary, StatusBit.steppedDown)) return false;
-    if (lastMs === null) return true;
-    // The time until the failure was detected does not count.
-    const missedMs = topology.failTimeMs(primary) - lastMs - options.nodeTimeoutMs;
-    return missedMs > dataAgeMaxMs(options);
-  }
-
-  /** Whether a primary that has stepped down for a replica with more data has as much as this one, or as a crash would leave here. */
-  #isBehind(nowMs: Millis, primary: NodeIndex, { nodeTimeoutMs }: FailoverOptions): boolean {
-    const topology = this.#topology;
-    const offset = topology.offsetOf(primary);
-    if (!topology.hasStatus(primary, StatusBit.steppedDown) || offset === 0) return false;
-    const isAlive = nowMs - topology.dataReceivedMs(primary) <= nodeTimeoutMs;
-    const facts = this.#facts;
-    return isAlive && (facts.replicationOffset() <= offset || facts.isDurable?.() === false);
-  }
-
-  /**
-   * Whether this replica has any of its primary's keys. With `replicaValidityFactor` 0 the data may
-   * be of any age, but there must be some. A replica without data would make its former primary and
-   * all other replicas discard theirs. Keys from a file count, no matter how old it is.
-   */
-  #holdsAnyOf(primary: NodeIndex): boolean {
-    const facts = this.#facts;
-    // An offset is reported only for data of the primary's history, which may end without a key.
-    if (facts.replicationOffset() > 0) return true;
-    if (facts.keyCount() === 0) return false;
-    for (const slot of this.#topology.slotsOf(primary)) {
-      if (facts.keyCountInSlot(slot) > 0) return true;
-    }
-    return false;
-  }
-
-  /**
-   * A full synchronization discards the data when it begins, possibly while the replica waits for
-   * votes. If the replica won then, it would serve an empty data set. So not even an operator can
-   * promote it before the load is complete.
-   */
-  #loadingObstacle(): FailoverObstacle | null {
-    return this.#facts.isLoading() ? 'loading' : null;
-  }
-
-  /**
-   * Whether this node or a voter also finds that the primary has failed. A FAIL message is believed
-   * from any member. A single confused node must not start elections for primaries that are
-   * reachable.
-   */
-  #isCorroborated(nowMs: Millis, primary: NodeIndex, { nodeTimeoutMs }: FailoverOptions): boolean {
-    const topology = this.#topology;
-    if (topology.hasStatus(primary, StatusBit.steppedDown)) return true;
-    const pingSentMs = topology.pingSentMs(primary);
-    if (pingSentMs !== 0) {
-      const heardMs = Math.max(pingSentMs, topology.dataReceivedMs(primary));
-      if (nowMs - heardMs > nodeTimeoutMs) return true;
-    }
-    topology.dropReportsOfNonVoters(primary);
-    const oldestMs = nowMs - nodeTimeoutMs * REPORT_VALIDITY_MULTIPLIER;
-    return topology.failureReportCount(primary, oldestMs) > 0;
   }
 
   /** The current attempt, or a new one if it is over or was of the other kind. */

@@ -16,6 +16,7 @@ import {
   topPrimaryOf,
 } from '@slotmesh/topology';
 import type {
+  CompleteFacts,
   FailoverEffect,
   FailoverFacts,
   FailoverInput,
@@ -23,7 +24,7 @@ import type {
   FailoverNotice,
   FailoverOptions,
 } from './contract.ts';
-import { factsWithoutData, failoverDefaults } from './defaults.ts';
+import { failoverDefaults } from './defaults.ts';
 import { Election } from './election.ts';
 import { ManualFailover } from './manual-failover.ts';
 import { ReplicaMigration } from './replica-migration.ts';
@@ -50,7 +51,7 @@ type Reconfiguration = Extract<FailoverNotice, { readonly kind: 'reconfigured' }
 export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
   options: FailoverOptions;
   readonly #topology: Topology;
-  readonly #facts: FailoverFacts;
+  readonly #facts: CompleteFacts;
   readonly #voter: Voter;
   readonly #manual: ManualFailover;
   readonly #election: Election;
@@ -62,8 +63,8 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
   /** ... and of which primary; null while its address is unknown. */
   #followed: { readonly id: string; readonly address: NodeAddress } | null = null;
 
-  constructor(parts: WithDefaults<FailoverParts>) {
-    const { topology, random, facts = factsWithoutData, nowMs } = parts;
+  constructor(parts: WithDefaults<FailoverParts> & { readonly facts: CompleteFacts }) {
+    const { topology, random, facts, nowMs } = parts;
     this.options = { ...failoverDefaults, ...parts.options };
     this.#topology = topology;
     this.#facts = facts;
@@ -155,7 +156,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     if (!topology.has(node) || topology.isReplica(node) || node === topology.self) return;
     if (topology.primaryOf(topology.self) === node) return;
     // A shard with durable writes outlasts its last slot: its record may still have slots, or wait for the end of a move.
-    if (this.#isOfOtherShard(node) && (this.#facts.isMember?.() ?? null) !== null) return;
+    if (this.#isOfOtherShard(node) && this.#facts.isMember() !== null) return;
     this.#follow(node, 'slotsTaken', effects);
   }
 
@@ -181,7 +182,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.#manual.tick(nowMs, effects);
     if (!this.#manual.hasSuccessor) this.#search.tick(nowMs, this.options, effects);
     const target = this.#migration.tick(nowMs, this.options);
-    const mayMigrate = target !== NO_NODE && (this.#facts.isMember?.() ?? null) === null;
+    const mayMigrate = target !== NO_NODE && this.#facts.isMember() === null;
     if (mayMigrate) this.#follow(target, 'migration', effects);
     const primary = this.#shardReturn.tick(nowMs, this.options.nodeTimeoutMs);
     if (primary !== NO_NODE) this.#follow(primary, 'shard', effects);
@@ -270,7 +271,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     if (primary === NO_NODE || topology.isPrimary(primary)) return;
     const head = topPrimaryOf(topology, primary);
     // A member of a shard with durable writes may have its last copy, so it stays when its primary leaves.
-    if (this.#isOfOtherShard(head) && this.#facts.isMember?.() === true) return;
+    if (this.#isOfOtherShard(head) && this.#facts.isMember() === true) return;
     if (topology.isPrimary(head)) this.#follow(head, 'subReplica', effects);
   }
 

@@ -66,6 +66,7 @@ export type {
   VoteRefusal,
 } from './contract.ts';
 export { factsWithoutData, failoverDefaults } from './defaults.ts';
-export { Failover, type FailoverParts } from './failover.ts';
+export { PublicFailover as Failover } from './deprecated/failover.ts';
+export type { FailoverParts } from './failover.ts';
 export { electionDelayMs, electionPresets, rankOf } from './rank.ts';
 export { decideVote, type VoteRequest, type VoterTimes } from './vote-decision.ts';

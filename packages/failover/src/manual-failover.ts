@@ -9,12 +9,12 @@
 
 import type { EffectSink, Millis } from '@slotmesh/machine';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
-import type { FailoverEffect, FailoverFacts, FailoverOptions } from './contract.ts';
+import type { CompleteFacts, FailoverEffect, FailoverOptions } from './contract.ts';
 import { PAUSE_MULTIPLIER } from './limits.ts';
 
 export class ManualFailover {
   readonly #topology: Topology;
-  readonly #facts: FailoverFacts;
+  readonly #facts: CompleteFacts;
   /** When the manual failover is given up; 0 = there is none. */
   endMs: Millis = 0;
   /** On a replica: it may ask for votes. */
@@ -26,7 +26,7 @@ export class ManualFailover {
   /** On a primary: the replica that takes over. */
   #successor: NodeIndex = NO_NODE;
 
-  constructor(topology: Topology, facts: FailoverFacts) {
+  constructor(topology: Topology, facts: CompleteFacts) {
     this.#topology = topology;
     this.#facts = facts;
   }
@@ -101,7 +101,7 @@ export class ManualFailover {
     // A primary that has counted no bytes yet may have data all the same, and this replica may not have them.
     if (this.#primaryOffset === 0 && !this.#facts.primaryLinkUp()) return;
     // The primary has promised that its writes survive a crash, and will discard them if this replica comes back without them.
-    if (this.#facts.isDurable?.() === false) return;
+    if (!this.#facts.isDurable()) return;
     this.canStart = true;
     effects.push({ kind: 'notice', notice: { kind: 'manualFailoverReady' } });
   }

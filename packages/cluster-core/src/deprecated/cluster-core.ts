@@ -1,8 +1,10 @@
-// The rules of a node, with the older order of a first batch.
+// The rules of a node, with optional facts and the older order of a first batch.
 
-import type { EffectSink, Millis } from '@slotmesh/machine';
-import { ClusterCore } from '../cluster-core.ts';
-import type { ClusterEffect, ClusterInput } from '../contract.ts';
+import { factsWithoutData } from '@slotmesh/failover';
+import { withDefaultFacts } from '@slotmesh/failover/internal';
+import type { EffectSink, Millis, WithDefaults } from '@slotmesh/machine';
+import { ClusterCore, type ClusterCoreParts } from '../cluster-core.ts';
+import type { ClusterEffect, ClusterInput, LocalFacts } from '../contract.ts';
 import { recoveryWaitMsMax } from '../loaded-data.ts';
 
 /** @deprecated Use `recoveryWaitMsMax`. */
@@ -18,6 +20,15 @@ const ticked = new WeakSet<ClusterCore>();
  * effects of the batch, durable saves first.
  */
 export class PublicClusterCore extends ClusterCore {
+  /** Takes all facts, or none for a service that replicates nothing. */
+  constructor(parts: WithDefaults<ClusterCoreParts> & { readonly facts?: Required<LocalFacts> });
+  /** @deprecated Pass `Required<LocalFacts>`. A missing fact turns its rule off. */
+  constructor(parts: WithDefaults<ClusterCoreParts>);
+  constructor(parts: WithDefaults<ClusterCoreParts>) {
+    const { options = {}, facts = factsWithoutData } = parts;
+    super({ ...parts, options, facts: withDefaultLocalFacts(facts) });
+  }
+
   /** `ClusterNode.core` is an instance of the base class. It has this type as long as this class adds no member. */
   static override [Symbol.hasInstance](value: unknown): boolean {
     // biome-ignore lint/complexity/noThisInStatic: `this` may be a program's subclass, which keeps the usual test
@@ -42,6 +53,16 @@ export class PublicClusterCore extends ClusterCore {
     for (const effect of batch) if (!isStateChange(effect)) effects.push(effect);
     for (const effect of batch) if (isStateChange(effect)) effects.push(effect);
   }
+}
+
+function withDefaultLocalFacts(facts: LocalFacts): Required<LocalFacts> {
+  return {
+    ...withDefaultFacts(facts),
+    hasDurableWrites: () => facts.hasDurableWrites?.() ?? false,
+    probesClosedLinks: () => facts.probesClosedLinks?.() ?? false,
+    awaitsOffsetOf: (node) => facts.awaitsOffsetOf?.(node) ?? null,
+    yieldsTo: (replica) => facts.yieldsTo?.(replica) ?? true,
+  };
 }
 
 function isStateChange(effect: ClusterEffect): boolean {
