@@ -1,15 +1,16 @@
 import { MessageFlag } from '@slotmesh/cluster-bus';
-import { NO_NODE, StatusBit } from '@slotmesh/topology';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { EPOCH_MAX, NO_NODE, StatusBit } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
-import type { FailoverOptions } from '../src/index.ts';
-import { addReplica, Bench, NODE_TIMEOUT_MS, short, threeShards } from './support.ts';
+import { electionPresets } from '../src/index.ts';
+import { addReplica, Bench, NODE_TIMEOUT_MS, replica, short, threeShards } from './support.ts';
 
-/** d, a replica of a, after its first batch. */
-function replica(options: Partial<FailoverOptions> = {}): Bench {
-  const topology = threeShards('d');
-  addReplica(topology, 'd', 'a');
-  const bench = new Bench(topology, options);
+/** d has asked for votes in epoch 4. */
+function candidate(): Bench {
+  const bench = replica();
+  bench.fail('a');
   bench.settle();
+  bench.run(1000);
   return bench;
 }
 
@@ -59,6 +60,91 @@ describe('a candidate', () => {
     for (const former of ['b', 'c']) topology.setReplicaOf(bench.node(former), NO_NODE);
     bench.message('failoverAuthAck', 'a');
     expect(topology.isReplica(topology.self)).toBe(true);
+  });
+
+  it('counts its own request as its vote in that epoch', () => {
+    const bench = candidate();
+    expect(bench.topology.lastVoteEpoch).toBe(4);
+  });
+
+  it('does not count the vote of a node that has lost its slots since', () => {
+    const bench = candidate();
+    bench.message('failoverAuthAck', 'b');
+    bench.topology.unassignSlots(bench.topology.slotsOf(bench.node('b')));
+    expect(short(bench.message('failoverAuthAck', 'c'))).not.toContain('electionWon');
+  });
+
+  it('does not count the vote of a node that got its slots afterwards', () => {
+    const bench = candidate();
+    const x = addReplica(bench.topology, 'x', 'b');
+    bench.message('failoverAuthAck', 'x');
+    bench.topology.setPrimary(x);
+    bench.topology.assignSlots(bench.topology.slotsOf(bench.node('b')), x);
+    expect(short(bench.message('failoverAuthAck', 'c'))).not.toContain('electionWon');
+  });
+
+  it('needs more votes if there are more voters by now', () => {
+    const bench = candidate();
+    const x = addReplica(bench.topology, 'x', 'b');
+    bench.topology.setPrimary(x);
+    bench.topology.assignSlots(SlotSet.of(9000), x);
+    bench.message('failoverAuthAck', 'b');
+    expect(short(bench.message('failoverAuthAck', 'c'))).not.toContain('electionWon');
+    expect(short(bench.message('failoverAuthAck', 'x'))).toContain('electionWon');
+  });
+
+  it('ignores votes that arrive before it has asked', () => {
+    const bench = replica();
+    bench.message('failoverAuthAck', 'b');
+    bench.fail('a');
+    bench.settle();
+    for (const voter of 'bc') bench.message('failoverAuthAck', voter);
+    expect(short(bench.run(1000))).not.toContain('electionWon');
+  });
+
+  it.each([
+    ['b', true],
+    ['a', false],
+    ['d', false],
+  ])('stands again soon only if another shard has won its epoch: %s', (node, standsAgain) => {
+    const bench = candidate();
+    bench.topology.setConfigEpoch(bench.node(node), 4);
+    expect(short(bench.run(600))).toEqual([]);
+    expect(short(bench.run(100)).includes('electionScheduled')).toBe(standsAgain);
+  });
+
+  it('keeps its rank once it has asked, and reports when its votes have expired', () => {
+    const bench = candidate();
+    bench.topology.setOffset(addReplica(bench.topology, 'e', 'a'), 20);
+    expect(bench.run(2 * NODE_TIMEOUT_MS + 100)).toMatchObject([
+      { notice: { obstacle: 'expired' } },
+    ]);
+  });
+
+  it('is taking over if its primary has stepped down', () => {
+    const bench = replica();
+    expect(bench.failover.isTakingOver).toBe(false);
+    bench.topology.setStatus(bench.node('a'), StatusBit.steppedDown, true);
+    expect(bench.failover.isTakingOver).toBe(true);
+  });
+
+  it('does not ask for votes if no epoch is left', () => {
+    const bench = replica();
+    bench.topology.currentEpoch = EPOCH_MAX;
+    bench.fail('a');
+    expect(short(bench.run(1500))).toEqual(['electionScheduled', 'announce']);
+  });
+
+  it.each([
+    ['a negative delay', { delayMs: () => -1 }],
+    ['an endless delay', { delayMs: () => Number.POSITIVE_INFINITY }],
+    ['an invalid shift', { shiftMs: () => Number.NaN }],
+  ])('uses the preset if its strategy returns %s', (_what, broken) => {
+    const bench = replica({ electionPolicy: { ...electionPresets.redis, ...broken } });
+    bench.fail('a');
+    const effects = short(bench.run(1500));
+    expect(effects.filter((one) => one === 'electionPolicyFailed')).toHaveLength(1);
+    expect(effects).toContain('electionStarted');
   });
 
   it('ignores votes that arrive too late', () => {
@@ -243,6 +329,49 @@ describe('a manual failover', () => {
     expect(short(bench.settle())).toContain('manualFailoverReady');
   });
 
+  it('waits until the replica has synced its file', () => {
+    const bench = replica();
+    bench.facts.synced = false;
+    bench.failover.failover(bench.nowMs, 'graceful', bench.sink);
+    bench.input({ kind: 'primaryPaused', offset: 0 });
+    expect(short(bench.run(100))).toEqual([]);
+    expect(bench.failover.isTakingOver).toBe(true);
+    bench.facts.synced = true;
+    expect(short(bench.settle())).toContain('manualFailoverReady');
+  });
+
+  it('with FORCE waits neither for a better replica nor for its primary', () => {
+    const bench = replica();
+    bench.topology.setOffset(addReplica(bench.topology, 'e', 'a'), 20);
+    bench.failover.failover(bench.nowMs, 'force', bench.sink);
+    expect(short(bench.settle())).toContain('electionStarted');
+    expect(bench.run(100)).toEqual([]);
+    expect(bench.input({ kind: 'primaryPaused', offset: 0 })).toEqual([]);
+  });
+
+  it('starts once with the final offset, also if the link has closed since', () => {
+    const bench = replica();
+    Object.assign(bench.facts, { offset: 5, primaryLinkUp: () => false });
+    bench.failover.failover(bench.nowMs, 'graceful', bench.sink);
+    expect(short(bench.input({ kind: 'primaryPaused', offset: 5 }))).toContain('electionStarted');
+    expect(bench.settle()).toEqual([]);
+  });
+
+  it('takes only the first final offset that arrives after the order', () => {
+    const bench = replica();
+    expect(bench.input({ kind: 'primaryPaused', offset: 0 })).toEqual([]);
+    bench.failover.failover(bench.nowMs, 'graceful', bench.sink);
+    bench.input({ kind: 'primaryPaused', offset: 5 });
+    expect(bench.input({ kind: 'primaryPaused', offset: 0 })).toEqual([]);
+  });
+
+  it('begins at the first invitation of the own primary', () => {
+    const bench = replica();
+    expect(bench.message('manualFailoverStart', 'b')).toEqual([]);
+    expect(short(bench.message('manualFailoverStart', 'a'))).toContain('askForPause');
+    expect(bench.message('manualFailoverStart', 'a')).toEqual([]);
+  });
+
   it('does not wait for the retry of a failed election', () => {
     const bench = replica();
     bench.fail('a');
@@ -271,9 +400,13 @@ describe('a replica', () => {
     const bench = new Bench(topology);
     expect(short(bench.settle())).toEqual(['follow']);
     expect(short(bench.run(500))).toEqual([]);
-    const address = { ...topology.addressOf(bench.node('a')), port: 7001 };
-    topology.setAddress(bench.node('a'), address);
-    expect(bench.settle()).toMatchObject([{ kind: 'follow', address }]);
+    for (const change of [{ port: 7001 }, { altPort: 7002 }, { host: '10.0.1.1' }, { host: '' }]) {
+      const address = { ...topology.addressOf(bench.node('a')), ...change };
+      topology.setAddress(bench.node('a'), address);
+      expect(bench.settle()).toMatchObject(
+        address.host === '' ? [] : [{ kind: 'follow', address }],
+      );
+    }
   });
 
   it('moves to a primary without replicas after five seconds, if its own primary has enough', () => {
@@ -312,5 +445,8 @@ describe('a replica', () => {
     bench.topology.setPrimary(bench.topology.self);
     bench.failover.reset(bench.sink);
     expect(short(bench.settle())).toEqual(['promote', 'emptyData']);
+    // A primary keeps its data.
+    bench.failover.reset(bench.sink);
+    expect(bench.settle()).toEqual([]);
   });
 });

@@ -100,3 +100,29 @@ describe('the delay', () => {
     expect(delayMs(10, REDIS)).toBe(500);
   });
 });
+
+describe('the order of Valkey 9', () => {
+  const options = { ...OPTIONS, electionStrategy: 'valkey9', replicaValidityFactor: 0 } as const;
+
+  it('counts neither a smaller id with less data, nor a shard that needs no election', () => {
+    const topology = threeShards('d');
+    for (const [letter, primary] of ['db', '1b', 'ea']) addReplica(topology, letter, primary);
+    const a = topology.find(id('a'));
+    const rank = () => rankOf(topology, options, 10, START_MS + 1000);
+    expect(rank()).toEqual({ own: 0, shard: 0 });
+    topology.markFail(a, START_MS);
+    expect(rank()).toEqual({ own: 0, shard: 1 });
+    topology.unassignSlots(topology.slotsOf(a));
+    expect(rank()).toEqual({ own: 0, shard: 0 });
+  });
+
+  it.each([
+    [0, 0, 0],
+    [0, 1, 132],
+    [1, 0, 198],
+  ])('lets only the first ask at once: rank %i, shard %i', (own, shard, delayMs) => {
+    const topology = threeShards('d');
+    addReplica(topology, 'd', 'a');
+    expect(electionDelayMs(topology, options, 10, { own, shard }, fixed(0))).toBe(delayMs);
+  });
+});

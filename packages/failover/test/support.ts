@@ -4,13 +4,13 @@ import type { BareMessage, BusHeader } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Random, seededRandom } from '@slotmesh/machine';
 import { type NodeIndex, Topology } from '@slotmesh/topology';
-import {
-  Failover,
-  type FailoverEffect,
-  type FailoverFacts,
-  type FailoverInput,
-  type FailoverOptions,
+import type {
+  FailoverEffect,
+  FailoverFacts,
+  FailoverInput,
+  FailoverOptions,
 } from '../src/index.ts';
+import { Failover } from '../src/internal/index.ts';
 
 export const NODE_TIMEOUT_MS = 2000;
 
@@ -37,11 +37,17 @@ function address(letter: string) {
 }
 
 /** The facts that the machine asks for. Tests change them. */
-export class Facts implements FailoverFacts {
+export class Facts implements Required<FailoverFacts> {
   offset = 0;
   heardMs: number | null = START_MS;
   loading = false;
   keys = 0;
+  synced = true;
+  syncsAlways = false;
+  member: boolean | null = null;
+  isDurable = (): boolean => this.synced;
+  syncsEveryWrite = (): boolean => this.syncsAlways;
+  isMember = (): boolean | null => this.member;
   replicationOffset = (): number => this.offset;
   primaryLinkUp = (): boolean => true;
   lastPrimaryInteractionMs = (): number | null => this.heardMs;
@@ -172,6 +178,15 @@ export class Bench {
     this.topology.setPingSent(this.node(letter), this.nowMs - NODE_TIMEOUT_MS - 1);
     this.topology.markFail(this.node(letter), this.nowMs);
   }
+}
+
+/** d, a replica of a, after its first batch. */
+export function replica(options: Partial<FailoverOptions> = {}): Bench {
+  const topology = threeShards('d');
+  addReplica(topology, 'd', 'a');
+  const bench = new Bench(topology, options);
+  bench.settle();
+  return bench;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { NodeIndex, Topology } from '@slotmesh/topology';
+import { type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
 import { decideVote, type VoteRequest, type VoterTimes } from '../src/index.ts';
 import {
@@ -98,6 +98,23 @@ const CASES: readonly (readonly [string, Change, string | null])[] = [
     'slotEpoch',
   ],
   [
+    'that owner has given the slot up',
+    ({ topology }) => {
+      topology.setRelinquishedSlots(SlotSet.of(5461));
+      return { slots: SlotSet.parse('0-5461') };
+    },
+    null,
+  ],
+  [
+    'the primary answers, and has stepped down',
+    (s) => {
+      s.topology.clearFail(a(s));
+      s.topology.setAnswerSent(a(s), s.times.nowMs);
+      s.topology.setStatus(a(s), StatusBit.steppedDown, true);
+    },
+    null,
+  ],
+  [
     'the candidate knows that epoch',
     () => ({ slots: SlotSet.parse('0-5461'), configEpoch: 2 }),
     null,
@@ -155,6 +172,7 @@ describe('a vote', () => {
   it('follows the rules of Redis without leases', () => {
     const { topology, request, times } = setting();
     topology.setAnswerSent(topology.find(id('a')), times.nowMs);
+    topology.succession = { predecessor: topology.find(id('c')), sinceMs: times.nowMs };
     const options = { ...OPTIONS, lease: false };
     expect(decideVote(topology, options, request, { ...times, startedMs: times.nowMs })).toBeNull();
   });
@@ -186,6 +204,18 @@ describe('a voter', () => {
     ]);
   });
 
+  it('votes again at once for the same replica, but not for another one of its primary', () => {
+    const bench = voter();
+    const ask = (candidate: string, currentEpoch: number) =>
+      short(bench.message('failoverAuthRequest', candidate, { currentEpoch })).at(-1);
+    expect([ask('d', 7), ask('e', 8), ask('d', 9)]).toEqual([
+      'voteGranted',
+      'voteRefused',
+      'voteGranted',
+    ]);
+    expect(bench.topology.votedEpoch(bench.node('a'))).toBe(9);
+  });
+
   it('keeps a request that arrives before the news of the failure', () => {
     const bench = voter();
     bench.topology.clearFail(bench.node('a'));
@@ -194,6 +224,13 @@ describe('a voter', () => {
     bench.fail('a');
     expect(short(bench.settle())).toContain('voteGranted');
     expect(short(bench.run(5000))).toEqual([]);
+  });
+
+  it('regains no vote history, and ignores requests, while it knows no voter', () => {
+    const bench = voter();
+    bench.topology.hasVoteMemory = false;
+    bench.topology.unassignSlots(SlotSet.ALL);
+    expect(bench.message('failoverAuthRequest', 'd', { currentEpoch: 7 })).toEqual([]);
   });
 
   it('keeps a request until its answers to the primary have expired', () => {
@@ -245,6 +282,8 @@ describe('a voter', () => {
     const bench = voter();
     const { topology } = bench;
     topology.hasVoteMemory = false;
+    // Neither this node nor a replica counts.
+    for (const letter of 'bd') topology.setDataReceived(bench.node(letter), bench.nowMs);
     topology.setDataReceived(bench.node('a'), bench.nowMs);
     expect(short(bench.message('failoverAuthRequest', 'd', { currentEpoch: 7 }))).toEqual([
       'voteDeferred',
