@@ -1,5 +1,5 @@
-// Who a process is, beyond its number: numbers are used again, so a number alone says nothing about a process of
-// yesterday. On Linux the kernel's boot id and the start time in clock ticks tell them apart; elsewhere `ps` does.
+// Identifies a process. Process ids are reused, so two processes can have the same id at different
+// times. On Linux the kernel's boot id and the start time in clock ticks tell them apart; elsewhere `ps` does.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -45,7 +45,7 @@ export const DUMPS = [
     keys: [keyAt(1, 'OW update')],
     since: '3.0.0',
     group: 'server',
-    summary: 'Is RESTORE after ASKING, in one: what a node sends that moves a slot',
+    summary: 'Combines ASKING and RESTORE; MIGRATE sends it to the node that imports a slot',
     complexity: 'O(N), N bytes',
     docFlags: 'syscmd',
     arguments: RESTORE_ARGUMENTS,

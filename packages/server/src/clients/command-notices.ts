@@ -16,7 +16,7 @@ export class CommandNotices {
   /** The handler of a command has thrown an exception. */
   commandThrew({ command, session, error, isFatal }: CommandFailure): void {
     const outcome = isFatal
-      ? 'it may have changed data by half, so the node has to end'
+      ? 'it may have applied only some of its writes, so the node has to end'
       : 'it has changed nothing, so the node goes on';
     this.#log.warning(
       `BUG: command '${command}' of client ${session.address} (id ${session.id}) has thrown; ${outcome}.`,

@@ -135,7 +135,7 @@ export interface Connection {
   /** Stops reading, so that the other side has to wait. */
   pause(): void;
   resume(): void;
-  /** Has the system look whether the other side is alive, after so much time without traffic; 0 = never. */
+  /** Turns on TCP keepalive: the kernel probes the peer after `idleMs` without traffic. 0 turns it off. */
   setKeepAlive(idleMs: number): void;
   /** Reads nothing more, and closes the connection when everything written has been sent: within seconds, whatever the other side does. */
   end(): void;
