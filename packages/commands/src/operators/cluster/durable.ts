@@ -1,4 +1,4 @@
-// CLUSTER DURABLE, which only slotmesh has: docs/failover.md.
+// CLUSTER DURABLE, which only slotmesh has: docs/durable-writes.md.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Of } from '../../bytes/bytes.ts';
