@@ -216,7 +216,7 @@ const ROWS: readonly Row[] = [
     breaks: 'A manual failover promotes a replica that has not synced the last writes.',
     edit: {
       file: 'failover/src/manual-failover.ts',
-      find: 'if (this.#facts.isDurable?.() === false) return;',
+      find: 'if (!this.#facts.isDurable()) return;',
       replace: '',
     },
     options: runs(5, 'always', 'failover', 'hanging-disk'),
@@ -292,8 +292,8 @@ export const APPEND_ONLY: readonly Mutant[] = [
     breaks: 'Under always, a replica is elected with writes that a loss of power takes from it.',
     edits: [
       {
-        file: 'failover/src/election.ts',
-        find: '(isDurable ? null : this.#syncObstacle()) ??',
+        file: 'failover/src/authority.ts',
+        find: '(hasDurableWrites ? null : syncObstacle(facts)) ??',
         replace: '',
       },
     ],

@@ -511,6 +511,6 @@ const ROWS: readonly Row[] = [
 
 export const DURABLE: readonly Mutant[] = ROWS.map((row) => ({
   ...row,
-  source: 'docs/failover.md, durable writes',
+  source: 'docs/durable-writes.md',
   seedsMax: 8 * row.seedsMean,
 }));

@@ -240,8 +240,8 @@ export const ELECTIONS: readonly Mutant[] = [
     breaks: 'A replica stands however old its data are.',
     edits: [
       {
-        file: 'failover/src/election.ts',
-        find: "if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';",
+        file: 'failover/src/authority.ts',
+        find: "if (isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return 'dataAge';",
         replace: '',
       },
     ],
@@ -253,13 +253,13 @@ export const ELECTIONS: readonly Mutant[] = [
     breaks: 'A replica stands that has none of the data of its primary.',
     edits: [
       {
-        file: 'failover/src/election.ts',
-        find: "if (lastMs === null && !this.#holdsAnyOf(primary)) return 'dataAge';",
+        file: 'failover/src/authority.ts',
+        find: "if (lastMs === null && !holdsAnyOf(candidacy, primary)) return 'dataAge';",
         replace: '',
       },
       {
-        file: 'failover/src/election.ts',
-        find: "if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';",
+        file: 'failover/src/authority.ts',
+        find: "if (isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return 'dataAge';",
         replace: '',
       },
     ],
@@ -271,8 +271,8 @@ export const ELECTIONS: readonly Mutant[] = [
     breaks: 'A replica stands because somebody says that its primary, which it hears, has failed.',
     edits: [
       {
-        file: 'failover/src/election.ts',
-        find: "this.#isCorroborated(nowMs, primary, options) ? null : 'uncorroborated'",
+        file: 'failover/src/authority.ts',
+        find: "isCorroborated(candidacy, primary) ? null : 'uncorroborated'",
         replace: 'null',
       },
     ],
@@ -298,8 +298,8 @@ export const ELECTIONS: readonly Mutant[] = [
       'A replica that began a full synchronization while it waited for votes is elected without data.',
     edits: [
       {
-        file: 'failover/src/election.ts',
-        find: "return this.#facts.isLoading() ? 'loading' : null;",
+        file: 'failover/src/authority.ts',
+        find: "return facts.isLoading() ? 'loading' : null;",
         replace: 'return null;',
       },
     ],

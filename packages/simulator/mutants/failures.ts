@@ -84,7 +84,7 @@ export const FAILURES: readonly Mutant[] = [
         replace: 'nodeTimeoutMs * 1e9',
       },
       {
-        file: 'failover/src/election.ts',
+        file: 'failover/src/authority.ts',
         find: 'nodeTimeoutMs * REPORT_VALIDITY_MULTIPLIER',
         replace: 'nodeTimeoutMs * 1e9',
       },

@@ -121,10 +121,10 @@ export const RECOVERY: readonly Mutant[] = [
     breaks: 'Data grow too old while nobody can be elected, and the shard is down for good.',
     edits: [
       {
-        file: 'failover/src/election.ts',
-        find: "if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';",
+        file: 'failover/src/authority.ts',
+        find: "if (isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return 'dataAge';",
         replace:
-          "if (nowMs - lastMs - options.nodeTimeoutMs > dataAgeMaxMs(options)) return 'dataAge';",
+          "if (candidacy.nowMs - lastMs - candidacy.options.nodeTimeoutMs > dataAgeMaxMs(candidacy.options)) return 'dataAge';",
       },
     ],
     options: enduring('forgotten'),

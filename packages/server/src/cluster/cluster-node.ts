@@ -79,7 +79,7 @@ export interface ClusterNodeParts {
   readonly topology: Topology;
   readonly file: TableFile;
   readonly barrier: ReplyBarrier;
-  readonly facts: LocalFacts;
+  readonly facts: Required<LocalFacts>;
   readonly electionPolicy?: ElectionPolicy | undefined;
   readonly instruments: Instruments;
   /** Messages for the subscribers here, and slots that are served elsewhere now. */

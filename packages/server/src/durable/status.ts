@@ -1,4 +1,4 @@
-// The state of durable writes in words: CLUSTER DURABLE STATUS, INFO SLOTMESH, errors and the log. docs/failover.md explains the fields.
+// The state of durable writes in words: CLUSTER DURABLE STATUS, INFO SLOTMESH, errors and the log. docs/durable-writes.md explains the fields.
 
 import type { Durability, Loss, ShardRecord, Stall } from '@slotmesh/durability';
 import type { InfoField } from '@slotmesh/metrics';

@@ -247,7 +247,7 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     'cluster-write-lease':
       'A primary takes writes only [while a majority answers it](failover.md#the-write-lease).',
     'cluster-durable-timeout':
-      'With [durable writes](failover.md#durable-writes): milliseconds after which the primary drops a replica that has not confirmed.',
+      'With [durable writes](durable-writes.md): milliseconds after which the primary drops a replica that has not confirmed.',
     'slotmesh-stall-guard':
       'After a pause of its process, a primary takes no writes until the other primaries answer again.',
     'slotmesh-recovery-silence':
