@@ -374,3 +374,22 @@ it('sends changes of users to replicas too, names the nodes that miss one, and m
   expect(say(admin, 'ACL DELUSER app')).toContain(missed);
   expect(say(admin, 'CONFIG SET maxmemory 0 requirepass secret')).toContain(missed);
 });
+
+it.each([{}, { password: 'word' }, { passLogin: true }])(
+  'ACL LOG has each failed login once, with the settings %o',
+  (settings) => {
+    const stage = new VirtualProxy(settings, { replicas: 0 });
+    const client = stage.connect();
+    for (const line of ['AUTH nobody hidden', 'HELLO 2 AUTH 张三 hidden', 'AUTH  hidden']) {
+      expect(say(client, line)).toMatch(/^-WRONGPASS/);
+      stage.cluster.advance(10);
+    }
+    expect(say(client, 'AUTH default word')).toBe('OK');
+    const log = say(client, 'ACL LOG') as string[][];
+    const fields = ['count', 'reason', 'username'];
+    expect(log.map((entry) => fields.map((name) => entry[entry.indexOf(name) + 1]))).toEqual(
+      ['', '张三', 'nobody'].map((user) => [1, 'auth', user]),
+    );
+    expect(String(log)).not.toContain('hidden');
+  },
+);

@@ -119,21 +119,22 @@ export class CommandRunner {
 
   /** Like {@link execute}, while databases are emulated. Gives the keys their prefix. */
   executeInDatabase(args: Arguments, isNew: boolean): void {
-    const { prefixDatabase, proxy, isLoggedIn } = this.#client;
+    const { prefixDatabase, proxy, isLoggedIn, identity } = this.#client;
     const { scripts, cluster } = proxy;
     const prefixed = prefixDatabase === 0 ? args : inDatabase(prefixDatabase, args, cluster.finder);
     if (prefixDatabase !== 0 && isNew && this.#looksUp(args)) return;
     const name = isLoggedIn ? scriptCommandOf(args) : null;
+    const hasLogin = identity.login !== null;
     if (typeof prefixed === 'string') {
       this.#transactions.abort();
       this.#client.fail(prefixed);
     } else if (name === null) this.execute(prefixed, isNew);
-    else if (scripts.knowsDigests(name, prefixed)) {
-      this.execute(scripts.translate(name, prefixed, prefixOf(prefixDatabase)));
+    else if (scripts.isPrepared(name, prefixed, hasLogin)) {
+      this.execute(scripts.translate(name, prefixed, prefixOf(prefixDatabase), hasLogin));
     } else {
       const kept = copyArguments(prefixed);
-      const translated = () => scripts.translate(name, kept, prefixOf(prefixDatabase));
-      this.#executeAfter(scripts.learnDigests(name, kept), translated);
+      const translated = () => scripts.translate(name, kept, prefixOf(prefixDatabase), hasLogin);
+      this.#executeAfter(scripts.prepare(name, kept), translated);
     }
   }
 

@@ -185,6 +185,10 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     return this.identity.logIn(login);
   }
 
+  logFailedLogin(userName: string, commandName: string): void {
+    this.identity.logFailedLogin(userName, commandName);
+  }
+
   /** The client's commands wait until a node has said which of the names are users. */
   logInByCertificate(names: readonly string[]): void {
     this.isBusy = true;

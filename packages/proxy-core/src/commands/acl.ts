@@ -82,7 +82,7 @@ function fieldsOfEntry(entry: AclLogEntry, nowMs: number): Map<string, Reply> {
     ['reason', entry.reason],
     ['context', entry.context],
     ['object', latin1Bytes(entry.object)],
-    ['username', entry.userName],
+    ['username', latin1Bytes(entry.userName)],
     [AGE, (nowMs - entry.updatedAtMs) / 1000],
     ['client-info', entry.clientInfo],
     ['entry-id', entry.id],

@@ -113,7 +113,7 @@ function auth(client: Client, args: Arguments, reply: ReplyWriter): void {
         'Are you sure your configuration is correct?',
     );
   } else {
-    const problem = logIn(client, loginAt(args, args.count - 1));
+    const problem = logIn(client, args, args.count - 1);
     if (problem === null) reply.simple('OK');
     else reply.error(problem);
   }
@@ -130,13 +130,15 @@ function logInToNodes(client: Client, login: Login): Task<string | null> | null 
 }
 
 /** Returns the error, or null. Without a password in the settings, the default user logs in with any, as in Redis. */
-function logIn(client: Client, login: Login): string | null {
+function logIn(client: Client, args: Arguments, passwordAt: number): string | null {
+  const login = loginAt(args, passwordAt);
   const { password, passLogin } = client.proxy.settings;
   // A node has accepted every other login before. One without a name would not reach it.
-  if (passLogin) return login.user === '' ? WRONG_PASSWORD : null;
+  if (passLogin && login.user !== '') return null;
   const isRight =
     login.user === 'default' && (password === '' || isEqual(login.password, password));
   if (isRight) client.isLoggedIn = true;
+  else client.logFailedLogin(login.user, textAt(args, 0));
   return isRight ? null : WRONG_PASSWORD;
 }
 
@@ -228,7 +230,7 @@ function readHelloOptions(client: Client, args: Arguments): string | null {
     const option = wordAt(args, i);
     const following = args.count - 1 - i;
     if (option === 'auth' && following >= 2) {
-      const problem = logIn(client, loginAt(args, i + 2));
+      const problem = logIn(client, args, i + 2);
       if (problem !== null) return problem;
       i += 3;
     } else if (option === 'setname' && following >= 1) {

@@ -44,6 +44,8 @@ export interface Client {
   leave(): void;
   /** Asks a node about a login. If it accepts, the client has the rights of that user. Returns the error, or null. */
   logInToNodes(login: Login): Task<string | null>;
+  /** Adds a login that the proxy itself has refused to ACL LOG. `commandName` is the word that the client sent. */
+  logFailedLogin(userName: string, commandName: string): void;
   /** Asks a node whether the client may select a database. Returns the error, or null. */
   tryDatabase(database: number): Task<string | null>;
   /** Whether it gets nothing but messages, because it has subscriptions and speaks RESP2. */

@@ -7,10 +7,12 @@
 import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
 import { TEXT_BYTES_MAX } from './arguments.ts';
 
+/** SCAN follows DBSIZE and RANDOMKEY, because the guard of emulated databases calls it for them. */
 export const WHOLE_KEYSPACE_COMMANDS: readonly string[] = [
-  ...['keys', 'scan', 'dbsize', 'randomkey', 'flushall', 'flushdb'],
+  ...['keys', 'dbsize', 'randomkey', 'scan', 'flushall', 'flushdb'],
 ];
-const CALL = /call\s*\(\s*["'](\w{1,32})["']/gi;
+/** SELECT 0 is left out: it is harmless in database 0, and the guard refuses it elsewhere. */
+const CALL = /call\s*\(\s*["'](?!select["']\s*,\s*["']?0\b)(\w{1,32})["']/gi;
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
 /** A long script is searched in pieces, which overlap by more than a call is long. */
 const OVERLAP_BYTES = 1024;

@@ -9,7 +9,8 @@ import { errorOf, isString, stringIn } from '../commands/merge-replies.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { all, type Task } from '../task.ts';
-import { LIBRARY_GUARD, SCRIPT_GUARD, withGuard } from './script-guard.ts';
+import { learnedKeyRules } from './key-rules.ts';
+import { guardedLibrary, guardedScript } from './script-guard.ts';
 
 /** About 2 MB. Beyond it the oldest digest is forgotten. */
 const DIGESTS_MAX = 10_000;
@@ -39,26 +40,29 @@ export class GuardedScripts {
   /** Remembers the digest of a script, and returns its text with the guard. */
   add(source: Uint8Array): Uint8Array {
     const digests = this.#digests;
-    const guarded = withGuard(SCRIPT_GUARD, source);
+    const guarded = guardedScript(source);
     const digest = sha1Hex(source);
     if (!digests.has(digest)) digests.set(digest, latin1Bytes(sha1Hex(guarded)));
     if (digests.size > DIGESTS_MAX) digests.delete(digests.keys().next().value as string);
     return guarded;
   }
 
-  knowsDigests(name: string, args: Arguments): boolean {
+  /** Whether {@link translate} knows enough for the command. If not, {@link prepare} comes first. */
+  isPrepared(name: string, args: Arguments, hasLogin: boolean): boolean {
+    if ((hasLogin || name === 'function load') && this.#cluster.isLearning) return false;
     return digestPositions(name, args).every((at) => this.#digests.has(wordAt(args, at)));
   }
 
-  /** Asks the nodes for scripts that another process has loaded, and loads them with the guard. Redis has no SCRIPT SHOW. */
-  *learnDigests(name: string, args: Arguments): Task<void> {
+  /** Waits for the nodes' commands. Asks for scripts that another process has loaded, and loads them with the guard. Redis has no SCRIPT SHOW. */
+  *prepare(name: string, args: Arguments): Task<void> {
+    yield* this.#cluster.untilLearnedOrUnreachable();
     for (const at of digestPositions(name, args)) {
       const digest = wordAt(args, at);
       if (this.#digests.has(digest) || digest.length !== DIGEST_LENGTH) continue;
       const shown = (yield* this.#askAll(['SCRIPT', 'SHOW', digest])).find(isString);
       if (shown === undefined) continue;
       const source = stringIn(shown);
-      const replies = yield* this.#askAll(['SCRIPT', 'LOAD', withGuard(SCRIPT_GUARD, source)]);
+      const replies = yield* this.#askAll(['SCRIPT', 'LOAD', guardedScript(source)]);
       if (errorOf(replies) === null) this.add(source);
     }
   }
@@ -70,8 +74,9 @@ export class GuardedScripts {
     return yield* all(cluster.lowestSlots().map((slot) => callSlot(cluster, slot, command)));
   }
 
-  /** The command as the nodes get it. `name` is the result of {@link scriptCommandOf}. */
-  translate(name: string, args: Arguments, prefix: string): Arguments {
+  /** The command as the nodes get it. `name` is the result of {@link scriptCommandOf}. A client that `hasLogin` may lack COMMAND GETKEYS. */
+  translate(name: string, args: Arguments, prefix: string, hasLogin: boolean): Arguments {
+    const keyRules = learnedKeyRules(this.#cluster.finder.learned);
     const { buffer, starts, ends, count } = args;
     const bytesAt = (i: number) => buffer.subarray(starts[i], ends[i]);
     const changes = new Map<number, Uint8Array>();
@@ -80,10 +85,10 @@ export class GuardedScripts {
     }
     if (name === 'eval' || name === 'eval_ro') changes.set(1, this.add(bytesAt(1)));
     if (name === 'function load')
-      changes.set(count - 1, withGuard(LIBRARY_GUARD, bytesAt(count - 1)));
+      changes.set(count - 1, guardedLibrary(bytesAt(count - 1), keyRules));
     // The prefix must not take the place of a missing key.
     if (name.startsWith('eval') && (integerAt(args, 2) ?? count) <= count - 3) {
-      changes.set(count, latin1Bytes(prefix));
+      changes.set(count, latin1Bytes(hasLogin ? prefix + keyRules : prefix));
     }
     return withChanges(args, changes);
   }

@@ -19,7 +19,7 @@ const REFRESH_INTERVAL_MS = 1_000;
 const LASTING = /^(NOPERM|ERR unknown) /;
 
 export class Accounts {
-  /** The commands that the proxy has refused. No node has seen them. */
+  /** The commands and logins that the proxy has refused. No node has seen them. */
   readonly denials: AclLog = new AclLog();
   readonly #cluster: Cluster;
   readonly #log: Log;

@@ -1,7 +1,8 @@
 // As which user and in which database one client acts on the nodes.
 
 import type { AclLogEvent } from '@slotmesh/acl';
-import type { Arguments } from '@slotmesh/resp';
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import { utf8Bytes } from '../bytes.ts';
 import { lineOf } from '../commands/client.ts';
 import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
@@ -129,11 +130,17 @@ export class Identity implements AccountClient {
     if (denial !== null) this.#log(denial, context, this.#client.userName);
   }
 
+  logFailedLogin(userName: string, commandName: string): void {
+    this.#log({ reason: 'auth', object: commandName }, 'toplevel', userName);
+  }
+
   #log(
     { reason, object }: Pick<AclLogEvent, 'reason' | 'object'>,
     context: AclLogEvent['context'],
-    userName: string,
+    name: string,
   ): void {
+    // The log keeps one character for each byte.
+    const userName = latin1(utf8Bytes(name));
     const { accounts, time } = this.#client.proxy;
     const event = { reason, object, context, userName, clientInfo: lineOf(this.#client) };
     accounts.denials.add(event, time.wallMs(), DENIALS_MAX);
