@@ -16,8 +16,13 @@ const ENGINE = [...SERVICES, 'data', 'dataset', 'migration', 'engine'];
 
 const BASE = ['runtime', 'config', 'replies', 'security'];
 
-/** By the directory of a package. data.md and node.md of docs/internals say what the folders hold. */
-export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
+/** An order in which each folder may import all that precede it. */
+function stacked(folders: readonly string[]): FolderOrder {
+  return Object.fromEntries(folders.map((folder, i) => [folder, folders.slice(0, i)]));
+}
+
+/** By the directory of a package. The pages of docs/internals and the README of `gossip` say what the folders hold. */
+export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderOrder>([
   [
     'packages/commands',
     {
@@ -54,6 +59,31 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
       copies: [...BASE, 'cluster', 'persistence', 'replication'],
       durable: [...BASE, 'cluster', 'persistence', 'replication', 'migration'],
     },
+  ],
+  [
+    'packages/gossip',
+    {
+      ...stacked(['state', 'lease', 'messages', 'links', 'addresses', 'membership', 'slots']),
+      bus: ['state', 'addresses'],
+    },
+  ],
+  [
+    'packages/proxy-core',
+    stacked([
+      'runtime',
+      'settings',
+      'protocol',
+      'keys',
+      'metrics',
+      'nodes',
+      'users',
+      'pubsub',
+      'cross-slot',
+      'commands',
+      'transactions',
+      'clients',
+      'workers',
+    ]),
   ],
 ]);
 

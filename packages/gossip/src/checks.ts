@@ -3,8 +3,8 @@
 import { assert } from '@slotmesh/machine';
 import { NO_LINK, NO_NODE, StatusBit } from '@slotmesh/topology';
 import { searchedOn } from './addresses/name-search.ts';
-import type { GossipContext } from './context.ts';
-import { isInbound } from './links/link-table.ts';
+import type { GossipContext } from './state/context.ts';
+import { isInbound } from './state/link-table.ts';
 
 /** Throws an AssertionError if the table, the links and the handshakes contradict each other. */
 export function checkTables(context: GossipContext): void {

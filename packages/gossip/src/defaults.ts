@@ -1,4 +1,4 @@
-import type { GossipFacts, GossipOptions } from './contract.ts';
+import type { GossipFacts, GossipOptions } from './state/contract.ts';
 
 /** The defaults of redis.conf, with the write lease. */
 export const gossipDefaults: GossipOptions = Object.freeze({

@@ -3,10 +3,10 @@
 
 import type { FailMessage } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, REPORT_VALIDITY_MULTIPLIER, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from './context.ts';
-import { FAIL_UNDO_MULTIPLIER } from './limits.ts';
-import { ProofSupport } from './links/peer-proofs.ts';
 import { buildHeader } from './messages/header.ts';
+import type { GossipContext } from './state/context.ts';
+import { FAIL_UNDO_MULTIPLIER } from './state/limits.ts';
+import { ProofSupport } from './state/peer-proofs.ts';
 
 /** Marks a node as pfail if it has neither answered nor sent anything else for a node timeout. */
 export function detectPfail(context: GossipContext, node: NodeIndex): void {

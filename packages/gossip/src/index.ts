@@ -87,7 +87,11 @@ export { normalizeIp } from './addresses/ip.ts';
 export { ClusterBus } from './bus/bus.ts';
 export type { BusConnection, BusHandler, BusHost } from './bus/bus-host.ts';
 export { BUS_CODEC, type BusCodec } from './bus/bus-link.ts';
-export type { GossipParts } from './context.ts';
+export { gossipDefaults } from './defaults.ts';
+export { CLOCK_RATE_SAFETY, PublicGossip as Gossip } from './deprecated/gossip.ts';
+export { majorityAnsweredMs } from './lease/majority.ts';
+export type { MeetOutcome } from './membership/handshake.ts';
+export type { GossipParts } from './state/context.ts';
 export type {
   Announcement,
   GossipEffect,
@@ -97,15 +101,11 @@ export type {
   GossipNotice,
   GossipOptions,
   ShareEntry,
-} from './contract.ts';
-export { gossipDefaults } from './defaults.ts';
-export { CLOCK_RATE_SAFETY, PublicGossip as Gossip } from './deprecated/gossip.ts';
-export { majorityAnsweredMs } from './lease/majority.ts';
-export { isInbound, type LinkTable } from './links/link-table.ts';
-export type { MeetOutcome } from './membership/handshake.ts';
+} from './state/contract.ts';
+export { isInbound, type LinkTable } from './state/link-table.ts';
 export type {
   CountedType,
   IgnoredReason,
   MessageCount,
   MessageCounts,
-} from './messages/message-counts.ts';
+} from './state/message-counts.ts';

@@ -10,8 +10,8 @@
 // 3. If a replica is ahead, the primary steps down (step-down.ts). Otherwise it leads.
 
 import { NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from './context.ts';
-import { sendPing } from './messages/ping.ts';
+import { sendPing } from './links/ping.ts';
+import type { GossipContext } from './state/context.ts';
 import { hasElectableReplica, restartEndMs, stepDown } from './step-down.ts';
 
 /** Starts the comparison. It ends at `untilMs` at the latest. A replica has to exceed `offset`; default: this node's. */

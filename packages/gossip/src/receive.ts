@@ -19,27 +19,27 @@ import {
 } from './addresses/address.ts';
 import { onSearchAnswer, searchedOn } from './addresses/name-search.ts';
 import { noteClaim } from './addresses/relocation.ts';
-import type { GossipContext } from './context.ts';
-import { onOwnIdAnswer, onOwnIdPing } from './duplicate-id/duplicate-id.ts';
-import { identityEntry } from './duplicate-id/process-identity.ts';
-import { knownAddressEntry } from './duplicate-id/sightings.ts';
 import { noteReachable, onFail } from './failure.ts';
-import { noteVoteAgainstUs } from './lease/epoch-renewal.ts';
 import { countsForLease } from './lease/lease-answers.ts';
 import { claimLink, comesFromNode, noteSupport } from './links/link-proof.ts';
-import { isInbound } from './links/link-table.ts';
-import { ProofSupport } from './links/peer-proofs.ts';
+import { sendPing } from './links/ping.ts';
+import { onOwnIdAnswer, onOwnIdPing } from './membership/duplicate-id.ts';
 import { acceptMeet, completeHandshake } from './membership/handshake.ts';
 import { copyFlags, isStaleConfig, updateRole } from './membership/role.ts';
 import { processExtensions } from './messages/extensions.ts';
 import { isSaneEpoch, observeHeader, takeConfigEpoch } from './messages/header.ts';
-import { sendPing } from './messages/ping.ts';
+import { identityEntry } from './messages/process-identity.ts';
 import { deliver } from './messages/publish.ts';
-import { mergeGossip } from './messages/received-gossip.ts';
+import { knownAddressEntry } from './messages/sightings.ts';
+import { mergeGossip } from './received-gossip.ts';
 import { resolveCollision } from './slots/config-epoch.ts';
+import { noteVoteAgainstUs } from './slots/epoch-renewal.ts';
 import { passSlotsOn, slotsHandedOver } from './slots/former-primary.ts';
 import { correctCandidate, onUpdate, processSlotClaim } from './slots/slot-claim.ts';
 import { noteAcceptsSlots } from './slots/slot-defence.ts';
+import type { GossipContext } from './state/context.ts';
+import { isInbound } from './state/link-table.ts';
+import { ProofSupport } from './state/peer-proofs.ts';
 import { awaitProof } from './step-down.ts';
 
 /** Handles one message of a link. No message that a peer can send makes it throw. */

@@ -11,8 +11,8 @@
 // reachable, because no replica can win while a majority of the primaries is down.
 
 import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from './context.ts';
 import { buildHeader } from './messages/header.ts';
+import type { GossipContext } from './state/context.ts';
 
 /**
  * Steps down until a replica has won. If no replica seems to have data, the wait ends at `untilMs`.

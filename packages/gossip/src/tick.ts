@@ -5,10 +5,15 @@
 import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { searchByName } from './addresses/name-search.ts';
 import { followClaims } from './addresses/relocation.ts';
-import type { GossipContext } from './context.ts';
-import { checkDuplicates } from './duplicate-id/duplicate-id.ts';
 import { detectPfail } from './failure.ts';
-import { renewEpoch } from './lease/epoch-renewal.ts';
+import { sendPing } from './links/ping.ts';
+import { checkDuplicates } from './membership/duplicate-id.ts';
+import { watchHandshake } from './membership/handshake.ts';
+import { MeetRetries } from './membership/meet-retries.ts';
+import { watchComparison } from './offset-comparison.ts';
+import { renewEpoch } from './slots/epoch-renewal.ts';
+import { watchMajority } from './slots/slot-defence.ts';
+import type { GossipContext } from './state/context.ts';
 import {
   CONNECTS_PER_TICK_MAX,
   pingIntervalMs,
@@ -17,12 +22,7 @@ import {
   RECONNECT_PAUSE_MS_MAX,
   RECONNECT_PAUSE_MS_MIN,
   stallLimitMs,
-} from './limits.ts';
-import { watchHandshake } from './membership/handshake.ts';
-import { MeetRetries } from './membership/meet-retries.ts';
-import { sendPing } from './messages/ping.ts';
-import { watchComparison } from './offset-comparison.ts';
-import { watchMajority } from './slots/slot-defence.ts';
+} from './state/limits.ts';
 import { watchStepDown } from './step-down.ts';
 
 /** A node to connect to: its row is in use and it has an address. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { BANS_PER_MESSAGE_MAX, BLACKLIST_MAX } from '../src/limits.ts';
-import { Blacklist } from '../src/membership/blacklist.ts';
+import { Blacklist } from '../src/state/blacklist.ts';
+import { BANS_PER_MESSAGE_MAX, BLACKLIST_MAX } from '../src/state/limits.ts';
 
 describe('the blacklist', () => {
   it('bans an id until the end of the ban', () => {

@@ -1,7 +1,7 @@
 import type { NodeIndex } from '@slotmesh/topology';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { EntryCache } from '../src/messages/entry-cache.ts';
+import { EntryCache } from '../src/state/entry-cache.ts';
 
 const PLACE = { node: 'a', host: '10.0.0.1', port: 7000, altPort: 0, busPort: 17_000 };
 

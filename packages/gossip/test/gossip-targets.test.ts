@@ -1,7 +1,7 @@
 import type { NodeIndex } from '@slotmesh/topology';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { GossipTargets } from '../src/messages/gossip-targets.ts';
+import { GossipTargets } from '../src/state/gossip-targets.ts';
 
 it('keeps each row once, in the order in which rows were added, as a Set does', () => {
   const rounds = fc.array(fc.array(fc.nat(40), { maxLength: 30 }), { maxLength: 8 });

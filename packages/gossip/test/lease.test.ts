@@ -2,7 +2,7 @@ import { MessageFlag } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { describe, expect, it } from 'vitest';
 import type { GossipEffect } from '../src/index.ts';
-import { VoteWatch } from '../src/lease/votes-against-us.ts';
+import { VoteWatch } from '../src/state/votes-against-us.ts';
 import { Bench, header, id, OPTIONS, ping, START_MS } from './support.ts';
 import { addressOf } from './wires.ts';
 

@@ -1,6 +1,6 @@
 import { type LinkId, NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
-import { isInbound, LinkTable } from '../src/links/link-table.ts';
+import { isInbound, LinkTable } from '../src/state/link-table.ts';
 
 describe('the link table', () => {
   it('gives outbound links even numbers and never reuses one', () => {

@@ -2,7 +2,7 @@ import { MessageFlag, NodeFlag } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_LINK, NO_NODE, StatusBit } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
-import { HANDSHAKES_MAX, INBOUND_HANDSHAKES_MAX } from '../src/limits.ts';
+import { HANDSHAKES_MAX, INBOUND_HANDSHAKES_MAX } from '../src/state/limits.ts';
 import { Bench, connect, entry, id, notices, OPTIONS, ping, sent } from './support.ts';
 
 describe('a PING', () => {

@@ -24,6 +24,7 @@
  */
 
 export { refuseClient } from './clients/refuse-client.ts';
+export { addMetrics, countersOf } from './metrics/add-metrics.ts';
 export type {
   Connection,
   ConnectionHandler,
@@ -32,9 +33,8 @@ export type {
   Log,
   ProxyHost,
   Timer,
-} from './host.ts';
-export { addMetrics, countersOf } from './metrics/add-metrics.ts';
-export type { ProxyCore, ProxyCoreOptions, ProxyReport } from './proxy-core.ts';
+} from './runtime/host.ts';
+export type { Peers } from './runtime/peers.ts';
 export { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from './settings/settings.ts';
-export type { Peers } from './workers/peers.ts';
+export type { ProxyCore, ProxyCoreOptions, ProxyReport } from './workers/proxy-core.ts';
 export { createProxyCore } from './workers/worker.ts';

@@ -1,9 +1,9 @@
 import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { expect, it } from 'vitest';
-import type { ConnectionHandler } from '../src/host.ts';
 import { MemberNetwork } from '../src/nodes/member-network.ts';
-import { delay } from '../src/task.ts';
-import { Turn } from '../src/turn.ts';
+import type { ConnectionHandler } from '../src/runtime/host.ts';
+import { delay } from '../src/runtime/task.ts';
+import { Turn } from '../src/runtime/turn.ts';
 
 it('relies on a recent check of an address only while a connection to it is open', () => {
   const time = new VirtualTime();

@@ -3,7 +3,7 @@
 import { MemoryCluster } from '@slotmesh/memory-host';
 import type { ConnectionHandler, ProxyCoreSettings } from '@slotmesh/proxy-core';
 import { expect, it } from 'vitest';
-import { utf8Bytes } from '../src/bytes.ts';
+import { utf8Bytes } from '../src/runtime/bytes.ts';
 import { shown } from './support/operator.ts';
 import { VirtualClient, VirtualProxy } from './support/virtual-proxy.ts';
 

@@ -1,9 +1,9 @@
 import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { expect, it, vi } from 'vitest';
-import { concatBytes, utf8Bytes, utf8Text } from '../src/bytes.ts';
-import type { Connection } from '../src/host.ts';
-import { BlockPool, Output } from '../src/output.ts';
-import { Turn } from '../src/turn.ts';
+import { concatBytes, utf8Bytes, utf8Text } from '../src/runtime/bytes.ts';
+import type { Connection } from '../src/runtime/host.ts';
+import { BlockPool, Output } from '../src/runtime/output.ts';
+import { Turn } from '../src/runtime/turn.ts';
 
 const BLOCK_BYTES = 1024;
 

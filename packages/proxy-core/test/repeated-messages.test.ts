@@ -3,12 +3,12 @@
 import { MemoryBudget } from '@slotmesh/machine';
 import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { expect, it } from 'vitest';
-import { utf8Bytes } from '../src/bytes.ts';
-import { ClientMemory } from '../src/client-memory.ts';
 import { RepeatedMessages } from '../src/pubsub/repeated-messages.ts';
 import type { SubscriptionLink } from '../src/pubsub/subscription-link.ts';
-import { startTask } from '../src/task.ts';
-import { Turn } from '../src/turn.ts';
+import { utf8Bytes } from '../src/runtime/bytes.ts';
+import { ClientMemory } from '../src/runtime/client-memory.ts';
+import { startTask } from '../src/runtime/task.ts';
+import { Turn } from '../src/runtime/turn.ts';
 
 const TICK = utf8Bytes('tick');
 

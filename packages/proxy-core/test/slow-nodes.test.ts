@@ -3,12 +3,12 @@
 import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { ClusterNode } from '@slotmesh/router';
 import { describe, expect, it } from 'vitest';
-import { utf8Bytes } from '../src/bytes.ts';
-import type { Connection, HostNetwork } from '../src/host.ts';
 import { keyOf } from '../src/pubsub/subscription.ts';
 import { SubscriptionLink } from '../src/pubsub/subscription-link.ts';
-import { startTask } from '../src/task.ts';
-import { Turn } from '../src/turn.ts';
+import { utf8Bytes } from '../src/runtime/bytes.ts';
+import type { Connection, HostNetwork } from '../src/runtime/host.ts';
+import { startTask } from '../src/runtime/task.ts';
+import { Turn } from '../src/runtime/turn.ts';
 import { VirtualProxy } from './support/virtual-proxy.ts';
 
 const BUSY = '-BUSY Redis is busy\r\n';

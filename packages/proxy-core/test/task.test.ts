@@ -1,7 +1,7 @@
 import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { beforeEach, expect, it } from 'vitest';
-import { all, delay, startTask, type Task, waitFor } from '../src/task.ts';
-import { Turn } from '../src/turn.ts';
+import { all, delay, startTask, type Task, waitFor } from '../src/runtime/task.ts';
+import { Turn } from '../src/runtime/turn.ts';
 
 let time: VirtualTime;
 let turn: Turn;

@@ -3,8 +3,8 @@
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import { type LinkId, type NodeAddress, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { noteMove } from '../duplicate-id/sightings.ts';
+import { noteMove } from '../messages/sightings.ts';
+import type { GossipContext } from '../state/context.ts';
 
 const NOWHERE: NodeAddress = { host: '', port: 0, altPort: 0, busPort: 0 };
 

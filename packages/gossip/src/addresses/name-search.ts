@@ -9,8 +9,8 @@
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import { type LinkId, NO_LINK, NO_NODE, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext, NameSearch } from '../context.ts';
-import { NAME_SEARCHES_MAX, RECONNECT_PAUSE_MS_MAX, RELOCATION_DIVISOR } from '../limits.ts';
+import type { GossipContext, NameSearch } from '../state/context.ts';
+import { NAME_SEARCHES_MAX, RECONNECT_PAUSE_MS_MAX, RELOCATION_DIVISOR } from '../state/limits.ts';
 import { announcedAddress, samePlace } from './address.ts';
 import { isGone, noteClaim } from './relocation.ts';
 

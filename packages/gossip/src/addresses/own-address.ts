@@ -2,9 +2,9 @@
 // links.
 
 import { NO_LABELS, type NodeAddress, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import type { GossipOptions } from '../contract.ts';
 import { sameLabels } from '../messages/extensions.ts';
+import type { GossipContext } from '../state/context.ts';
+import type { GossipOptions } from '../state/contract.ts';
 import { sameAddress } from './address.ts';
 
 /**

@@ -5,9 +5,9 @@
 // new address. Redis moves the member at once, so one forged PING leads all nodes to a stranger.
 
 import { type NodeAddress, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { noteMove } from '../duplicate-id/sightings.ts';
-import { RELOCATION_DIVISOR } from '../limits.ts';
+import { noteMove } from '../messages/sightings.ts';
+import type { GossipContext } from '../state/context.ts';
+import { RELOCATION_DIVISOR } from '../state/limits.ts';
 import { moveNode } from './address.ts';
 
 /** Remembers an unproven claim that a member has moved to `address`. */

@@ -4,7 +4,7 @@
 import { BusDecodeError, type BusMessage, busMessageBytes } from '@slotmesh/cluster-bus';
 import type { LinkFacts, LinkId, NodeAddress } from '@slotmesh/topology';
 import { plainHost } from '../addresses/ip.ts';
-import type { GossipInput } from '../contract.ts';
+import type { GossipInput } from '../state/contract.ts';
 import type { BusConnection, BusHandler, BusHost, BusOutput } from './bus-host.ts';
 import { type BusCodec, BusLink, type LinkListener } from './bus-link.ts';
 import { ByteCounts } from './byte-counts.ts';

@@ -3,8 +3,8 @@
 import type { BareMessage } from '@slotmesh/cluster-bus';
 import type { EffectSink, Millis } from '@slotmesh/machine';
 import { type NodeIndex, CLOCK_RATE_SAFETY as SAFETY } from '@slotmesh/topology';
-import type { GossipEffect } from '../contract.ts';
 import { Gossip } from '../gossip.ts';
+import type { GossipEffect } from '../state/contract.ts';
 
 /** @deprecated Import it from `@slotmesh/topology`. */
 export const CLOCK_RATE_SAFETY: number = SAFETY;

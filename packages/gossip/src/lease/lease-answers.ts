@@ -14,7 +14,7 @@
 
 import { type BusHeader, MessageFlag } from '@slotmesh/cluster-bus';
 import { type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 
 /** Whether a PONG on this node's own link extends the lease. */
 export function countsForLease(context: GossipContext, header: BusHeader): boolean {

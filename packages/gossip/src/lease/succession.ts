@@ -10,7 +10,7 @@
 // without one of them. Meanwhile D does not vote, its answers extend no lease, and its own lease
 // ends a node timeout after the election.
 
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 import { othersAnsweredMs } from './majority.ts';
 
 /** Ends the wait if the condition above holds. */

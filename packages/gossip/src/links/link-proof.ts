@@ -23,12 +23,12 @@ import {
   NodeFlag,
 } from '@slotmesh/cluster-bus';
 import { type LinkId, NO_LINK, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { PROOF_DEMAND_PAUSE_MS } from '../limits.ts';
 import { extensionsFor } from '../messages/extensions.ts';
 import { buildHeader } from '../messages/header.ts';
-import { isInbound } from './link-table.ts';
-import { ProofSupport } from './peer-proofs.ts';
+import type { GossipContext } from '../state/context.ts';
+import { PROOF_DEMAND_PAUSE_MS } from '../state/limits.ts';
+import { isInbound } from '../state/link-table.ts';
+import { ProofSupport } from '../state/peer-proofs.ts';
 
 const HIGH = 2 ** 32;
 

@@ -2,8 +2,8 @@
 // PING does not show that, because the member may have sent it and gone, and another process may have the address since.
 
 import { NO_LINK, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { sendPing } from '../messages/ping.ts';
+import type { GossipContext } from '../state/context.ts';
+import { sendPing } from './ping.ts';
 
 /** Returns what has become of the PING. `lost`: its link was not up or has closed, as it does when another node answers. */
 export type Probe = () => 'pending' | 'answered' | 'lost';

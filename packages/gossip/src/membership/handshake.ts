@@ -25,15 +25,15 @@ import {
 } from '@slotmesh/topology';
 import { announcedAddress, samePlace, updateAddress } from '../addresses/address.ts';
 import { noteClaim } from '../addresses/relocation.ts';
-import { type GossipContext, randomId } from '../context.ts';
-import { isDuplicateProbe } from '../duplicate-id/process-identity.ts';
+import { sendPing } from '../links/ping.ts';
+import { isDuplicateProbe } from '../messages/process-identity.ts';
+import { type GossipContext, randomId } from '../state/context.ts';
 import {
   HANDSHAKES_MAX,
   handshakeTimeoutMs,
   INBOUND_HANDSHAKES_MAX,
   KNOWN_NODES_MAX,
-} from '../limits.ts';
-import { sendPing } from '../messages/ping.ts';
+} from '../state/limits.ts';
 
 /**
  * Up to this number of nodes, each one tells all others at once when it has got to know a new one. In

@@ -9,10 +9,10 @@
 // MEET counts as a try only if a full handshake timeout has passed since the one before.
 
 import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { identityEntry } from '../duplicate-id/process-identity.ts';
-import { handshakeTimeoutMs, MEET_RETRIES_MAX, MEET_RETRIES_MIN } from '../limits.ts';
-import { sendPing } from '../messages/ping.ts';
+import { sendPing } from '../links/ping.ts';
+import { identityEntry } from '../messages/process-identity.ts';
+import type { GossipContext } from '../state/context.ts';
+import { handshakeTimeoutMs, MEET_RETRIES_MAX, MEET_RETRIES_MIN } from '../state/limits.ts';
 
 /** The MEETs sent to one member. */
 interface RepeatedMeet {

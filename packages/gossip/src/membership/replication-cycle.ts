@@ -11,7 +11,7 @@
 // must have lasted for a node timeout.
 
 import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 
 /**
  * Handles the claim of this replica's primary that it follows `above`, which follows this node

@@ -3,8 +3,8 @@
 
 import { type BusHeader, MessageFlag, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { followInOpenSlots } from '../slots/open-slots.ts';
+import type { GossipContext } from '../state/context.ts';
+import { followInOpenSlots } from './open-slots.ts';
 import { checkCycle } from './replication-cycle.ts';
 
 /**

@@ -3,9 +3,9 @@
 
 import { MessageFlag, type PingExtension, type PingMessage } from '@slotmesh/cluster-bus';
 import { NO_LABELS, NO_NODE, type NodeIndex, type NodeLabels, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { BLACKLIST_TTL_S_MAX } from '../limits.ts';
-import { ProofSupport } from '../links/peer-proofs.ts';
+import type { GossipContext } from '../state/context.ts';
+import { BLACKLIST_TTL_S_MAX } from '../state/limits.ts';
+import { ProofSupport } from '../state/peer-proofs.ts';
 import { machineExtension, machineNameIn } from './machine-name.ts';
 
 /** Takes over the sender's extensions. A name that is missing is no longer set. */

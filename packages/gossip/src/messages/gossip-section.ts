@@ -6,8 +6,8 @@
 
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import { type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { addSightings } from '../duplicate-id/sightings.ts';
+import type { GossipContext } from '../state/context.ts';
+import { addSightings } from './sightings.ts';
 
 export function gossipSection(context: GossipContext, receiver: NodeIndex): GossipEntry[] {
   const { topology, options, random, targets, rowBuffer } = context;

@@ -4,8 +4,8 @@
 
 import { type BusHeader, MessageFlag, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { EPOCHS_PER_SECOND_MAX } from '../limits.ts';
+import type { GossipContext } from '../state/context.ts';
+import { EPOCHS_PER_SECOND_MAX } from '../state/limits.ts';
 
 /**
  * The header of a message that is sent now. `moreFlags` are added to its message flags.

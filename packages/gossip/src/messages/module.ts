@@ -2,8 +2,8 @@
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import { NO_LINK, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { ProofSupport } from '../links/peer-proofs.ts';
+import type { GossipContext } from '../state/context.ts';
+import { ProofSupport } from '../state/peer-proofs.ts';
 import { buildHeader } from './header.ts';
 
 /** What the sender of such a message chooses. */

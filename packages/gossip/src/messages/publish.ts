@@ -3,7 +3,7 @@
 
 import type { PublishMessage } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 import { buildHeader } from './header.ts';
 
 /** Sends a message that a client published here to the nodes that may have subscribers. */

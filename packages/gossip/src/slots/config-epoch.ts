@@ -3,7 +3,7 @@
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import { countEpochSharers, epochAfter, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 
 /**
  * Two primaries have the same config epoch: the one with the smaller id takes the next one ("Config

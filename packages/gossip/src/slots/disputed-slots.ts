@@ -8,7 +8,7 @@
 // See `onUpdate` in slot-claim.ts for the reason to keep the slots in step 3.
 
 import type { NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 
 /**
  * Whether this node still waits to hear a node for the first time. It waits for a node timeout,

@@ -5,7 +5,7 @@
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 import { applyClaim } from './slot-claim.ts';
 
 /** The slots of the sender, if it says that it follows a primary with exactly these and a greater config epoch. Otherwise null. */

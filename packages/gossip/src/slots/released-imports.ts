@@ -11,9 +11,9 @@
 
 import type { Millis } from '@slotmesh/machine';
 import { NO_LINK, NO_NODE, type NodeIndex, type Topology, topPrimaryOf } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { sendPing } from '../messages/ping.ts';
-import { isOfSameShard } from './open-slots.ts';
+import { sendPing } from '../links/ping.ts';
+import { isOfSameShard } from '../membership/open-slots.ts';
+import type { GossipContext } from '../state/context.ts';
 
 const CHECK_MS = 1000;
 /** If two nodes import a slot, the one that has its keys goes first. */

@@ -5,11 +5,15 @@
 import type { BusHeader, UpdateMessage } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_LINK, NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import {
+  closeImportsOfPrimary,
+  isOfSameShard,
+  replaceInOpenSlots,
+} from '../membership/open-slots.ts';
 import { becomePrimary } from '../membership/role.ts';
 import { buildHeader, isSaneEpoch } from '../messages/header.ts';
+import type { GossipContext } from '../state/context.ts';
 import { addDispute, isFirstContactPending } from './disputed-slots.ts';
-import { closeImportsOfPrimary, isOfSameShard, replaceInOpenSlots } from './open-slots.ts';
 import { isReleased } from './released-imports.ts';
 import { defendSlots } from './slot-defence.ts';
 

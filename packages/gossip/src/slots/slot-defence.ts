@@ -30,10 +30,10 @@ import type { BusHeader } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
 import { type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
 import { majorityAnsweredMs } from '../lease/majority.ts';
+import { isOfSameShard } from '../membership/open-slots.ts';
+import type { GossipContext } from '../state/context.ts';
 import { takeEpoch } from './config-epoch.ts';
-import { isOfSameShard } from './open-slots.ts';
 
 /**
  * With fewer voters there is no majority without one of them, so no node can have been elected in

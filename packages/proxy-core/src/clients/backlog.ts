@@ -1,6 +1,6 @@
 // Input of one client that has arrived while its commands could not be executed. It is kept as bytes, each copied once.
 
-import { type ClientMemory, offHeapCost } from '../client-memory.ts';
+import { type ClientMemory, offHeapCost } from '../runtime/client-memory.ts';
 
 /** Most backlogs are one short command. */
 const FIRST_BLOCK_BYTES = 512;

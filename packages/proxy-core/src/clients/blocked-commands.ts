@@ -14,17 +14,17 @@ import {
   type Route,
   refusalOf,
 } from '@slotmesh/router';
-import { concatBytes, startsWith } from '../bytes.ts';
-import { listArguments, textAt } from '../commands/arguments.ts';
 import { streamOptionsOf, timeoutOf } from '../commands/blocking.ts';
-import { decodeTextReply } from '../commands/merge-replies.ts';
-import { SplitPop } from '../cross-slot/split-pop.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { NO_REPLY, PinnedCaller } from '../nodes/pinned-caller.ts';
-import { all, type Task } from '../task.ts';
+import { listArguments, textAt } from '../protocol/arguments.ts';
+import { decodeTextReply } from '../protocol/merge-replies.ts';
+import { concatBytes, startsWith } from '../runtime/bytes.ts';
+import { all, type Task } from '../runtime/task.ts';
 import type { SessionHost } from './session-host.ts';
+import { SplitPop } from './split-pop.ts';
 
 /** Redis 7.0 ends XREADGROUP with this when its stream is deleted, also by MIGRATE. */
 const STREAM_DELETED = '-UNBLOCKED the stream key no longer exists';

@@ -2,16 +2,16 @@
 
 import { type Arguments, encodeCommand, ReplyWriter } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
-import { utf8Bytes } from '../bytes.ts';
-import { argumentsOf, encodeArguments, listArguments } from '../commands/arguments.ts';
-import { type Replies, takeAll } from '../commands/merge-replies.ts';
 import type { Client, NodeAnswer, NodesCall, NodesRule } from '../commands/rule.ts';
 import { AskError, askNode } from '../nodes/ask-node.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import { addressOf, listMembers } from '../nodes/members.ts';
-import { all, type Task, waitFor } from '../task.ts';
-import type { Identity } from '../users/identity.ts';
+import { argumentsOf, encodeArguments, listArguments } from '../protocol/arguments.ts';
+import { type Replies, takeAll } from '../protocol/merge-replies.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
+import { all, type Task, waitFor } from '../runtime/task.ts';
 import type { BlockedCommands, BlockingClient } from './blocked-commands.ts';
+import type { Identity } from './identity.ts';
 
 /** Stands for a slot without an owner. */
 const NO_ADDRESS: NodeAddress = { host: '', port: 0 };

@@ -4,30 +4,30 @@ import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
+import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
+import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';
+import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
+import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
+import type { Ticket } from '../cross-slot/slot-locks.ts';
 import {
   copyArguments,
   encodeArguments,
   sizeOf,
   TEXT_BYTES_MAX,
   wordAt,
-} from '../commands/arguments.ts';
-import { type Replies, takeAll } from '../commands/merge-replies.ts';
-import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
-import { problemOfSource } from '../commands/whole-keyspace.ts';
-import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';
-import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
-import { withOptionHint } from '../cross-slot/option-hint.ts';
-import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
-import type { Ticket } from '../cross-slot/slot-locks.ts';
-import { isListPop } from '../cross-slot/split-pop.ts';
+} from '../protocol/arguments.ts';
+import { type Replies, takeAll } from '../protocol/merge-replies.ts';
+import { problemOfSource } from '../protocol/whole-keyspace.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
+import { startTask, type Task, waitFor } from '../runtime/task.ts';
+import { withOptionHint } from '../settings/option-hint.ts';
 import { emulatesDatabases } from '../settings/settings.ts';
-import { startTask, type Task, waitFor } from '../task.ts';
 import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
 import { GRANTED_REQUESTS } from './request-window.ts';
+import { isListPop } from './split-pop.ts';
 import { channelsUsedBy, SubscriptionCommands } from './subscription-commands.ts';
 import { Transactions } from './transactions.ts';
 

@@ -1,5 +1,5 @@
-import { utf8Bytes } from '../bytes.ts';
-import type { Connection, ConnectionHandler } from '../host.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
+import type { Connection, ConnectionHandler } from '../runtime/host.ts';
 
 const TOO_MANY_CLIENTS: Uint8Array = utf8Bytes('-ERR max number of clients reached\r\n');
 

@@ -5,7 +5,7 @@
 // requests of all clients share a part of the memory budget.
 
 import type { MemoryBudget } from '@slotmesh/machine';
-import { delay, type Task } from '../task.ts';
+import { delay, type Task } from '../runtime/task.ts';
 
 const SIZE_FIRST = 64;
 const SIZE_MIN = 4;

@@ -4,11 +4,11 @@ import type { ReplyWriter } from '@slotmesh/resp';
 import type { Client, ProxyFacts } from '../commands/rule.ts';
 import type { RuleTable } from '../commands/rule-table.ts';
 import type { SlotLocks } from '../cross-slot/slot-locks.ts';
-import type { Log } from '../host.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
-import type { Turn } from '../turn.ts';
-import type { Peers } from '../workers/peers.ts';
+import type { Log } from '../runtime/host.ts';
+import type { Peers } from '../runtime/peers.ts';
+import type { Turn } from '../runtime/turn.ts';
 import type { RequestMemory } from './request-window.ts';
 
 export interface SessionHost extends ProxyFacts {

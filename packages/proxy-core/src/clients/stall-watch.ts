@@ -1,7 +1,7 @@
 // Tells a client that reads its replies slowly from one that reads none.
 
-import { repeat } from '../alarm.ts';
-import type { HostTime, Timer } from '../host.ts';
+import { repeat } from '../runtime/alarm.ts';
+import type { HostTime, Timer } from '../runtime/host.ts';
 
 const CHECK_INTERVAL_MS = 250;
 

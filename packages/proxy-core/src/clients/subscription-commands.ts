@@ -6,19 +6,15 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import type { ReplyPlace } from '@slotmesh/router';
-import { copyArguments } from '../commands/arguments.ts';
 import type { SubscriptionRule } from '../commands/rule.ts';
 import { prefixOf } from '../cross-slot/databases.ts';
-import {
-  type Change,
-  changeSubscriptions,
-  subscribeTogether,
-} from '../pubsub/change-subscriptions.ts';
+import { copyArguments } from '../protocol/arguments.ts';
 import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
 import { costOfName, keyOf } from '../pubsub/subscription.ts';
 import { Subscriptions } from '../pubsub/subscriptions.ts';
 import { groupOf } from '../pubsub/wanted-subscriptions.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../runtime/task.ts';
+import { type Change, changeSubscriptions, subscribeTogether } from './change-subscriptions.ts';
 import type { CommandClient } from './command-client.ts';
 
 /** Fewer commands are not worth running together. */

@@ -1,28 +1,28 @@
 // MULTI, EXEC, DISCARD, WATCH and UNWATCH of one client, and its scripts without keys, which are checked in a transaction.
 //
 // Without WATCH a transaction takes the shared connection, in one piece. With WATCH it needs the connection that watches the keys
-// (`watch.ts`). With keys in several slots it is split (`cross-slot/split-transaction.ts`).
+// (`transactions/watch.ts`). With keys in several slots it is split (`transactions/split-transaction.ts`).
 
 import type { Command } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import { crossSlotError, type WriteReply } from '@slotmesh/router';
-import { compactText, startsWith, utf8Bytes } from '../bytes.ts';
-import type { ClientMemory } from '../client-memory.ts';
-import { decodeArguments, encodeArguments } from '../commands/arguments.ts';
-import { errorReply, nextOf } from '../commands/merge-replies.ts';
 import type { CommandRule, TransactionRule } from '../commands/rule.ts';
-import { withOptionHint } from '../cross-slot/option-hint.ts';
-import { SplitTransaction } from '../cross-slot/split-transaction.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
+import { decodeArguments, encodeArguments } from '../protocol/arguments.ts';
+import { errorReply, nextOf } from '../protocol/merge-replies.ts';
 import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
-import { all, startTask, type Task, waitFor } from '../task.ts';
+import { compactText, startsWith, utf8Bytes } from '../runtime/bytes.ts';
+import type { ClientMemory } from '../runtime/client-memory.ts';
+import { all, startTask, type Task, waitFor } from '../runtime/task.ts';
+import { withOptionHint } from '../settings/option-hint.ts';
+import { hasRun, type Sender, SlotTransaction } from '../transactions/slot-transaction.ts';
+import { SplitTransaction } from '../transactions/split-transaction.ts';
+import { repeatFlagsOf, StepFlag, Steps } from '../transactions/steps.ts';
+import { notInTransaction, Transaction } from '../transactions/transaction.ts';
+import { WATCH_BYTES, WATCHED_KEY_BYTES, Watch } from '../transactions/watch.ts';
 import type { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
-import { hasRun, type Sender, SlotTransaction } from './slot-transaction.ts';
-import { repeatFlagsOf, StepFlag, Steps } from './steps.ts';
-import { notInTransaction, Transaction } from './transaction.ts';
-import { WATCH_BYTES, WATCHED_KEY_BYTES, Watch } from './watch.ts';
 
 const OK: Uint8Array = utf8Bytes('+OK\r\n');
 /** Each watched slot needs a connection. */

@@ -3,11 +3,11 @@
 import type { AclLogEntry } from '@slotmesh/acl';
 import { type Arguments, type Reply, ReplyError, ReplyWriter } from '@slotmesh/resp';
 import { fieldsOf } from '@slotmesh/resp/internal';
-import { latin1Bytes } from '../bytes.ts';
-import type { Task } from '../task.ts';
-import { integerAt, wordAt } from './arguments.ts';
+import { integerAt, wordAt } from '../protocol/arguments.ts';
+import { decodeTextReply, errorReply, takeAll } from '../protocol/merge-replies.ts';
+import { latin1Bytes } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
 import { NO_MEMBERS, onEveryNode } from './ask-all.ts';
-import { decodeTextReply, errorReply, takeAll } from './merge-replies.ts';
 import type { CommandRule, CommandRules, NodesCall, ProxyFacts } from './rule.ts';
 
 const SHOWN_BY_DEFAULT = 10;

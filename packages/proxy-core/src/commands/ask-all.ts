@@ -1,10 +1,10 @@
 // The commonest command for the whole cluster: every primary executes it, and the replies become one.
 
 import { ReplyError } from '@slotmesh/resp';
-import { utf8Bytes } from '../bytes.ts';
-import type { Task } from '../task.ts';
-import { wordAt } from './arguments.ts';
-import { type Combine, errorOf, errorReply, sameReply } from './merge-replies.ts';
+import { wordAt } from '../protocol/arguments.ts';
+import { type Combine, errorOf, errorReply, sameReply } from '../protocol/merge-replies.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
 import type { NodesCall, NodesRule } from './rule.ts';
 
 export const NO_MEMBERS =

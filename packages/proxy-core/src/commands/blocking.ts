@@ -2,7 +2,7 @@
 
 import { isWord } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
-import { wordAt } from './arguments.ts';
+import { wordAt } from '../protocol/arguments.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
 /** For commands with the flag `blocking`, also those of modules and newer servers. */

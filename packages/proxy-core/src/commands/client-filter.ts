@@ -6,7 +6,7 @@ import {
   readClientFilters,
 } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
-import { integerAt, textAt } from './arguments.ts';
+import { integerAt, textAt } from '../protocol/arguments.ts';
 import type { Client, ProxyFacts } from './rule.ts';
 
 export type Filter = ClientFilter<Client>;

@@ -1,10 +1,10 @@
 // CLIENT: the clients of the proxy, not those of the nodes.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { utf8Text } from '../bytes.ts';
-import { textAt, wordAt } from './arguments.ts';
+import { textAt, wordAt } from '../protocol/arguments.ts';
+import { merge, sum } from '../protocol/merge-replies.ts';
+import { utf8Text } from '../runtime/bytes.ts';
 import { addressOf, type Filter, filterOf, localAddressOf } from './client-filter.ts';
-import { merge, sum } from './merge-replies.ts';
 import type { Client, CommandRules, ProxyFacts } from './rule.ts';
 
 const SYNTAX_ERROR = 'ERR syntax error';

@@ -2,7 +2,7 @@
 
 import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { ReplyWriter } from '@slotmesh/resp';
-import { integerAt } from './arguments.ts';
+import { integerAt } from '../protocol/arguments.ts';
 import type { Client, CommandRule, CommandRules } from './rule.ts';
 
 const SLOT_MAX = 16_383;

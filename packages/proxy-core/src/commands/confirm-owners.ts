@@ -3,7 +3,7 @@
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { refusalOf } from '@slotmesh/router';
-import { all, type Task } from '../task.ts';
+import { all, type Task } from '../runtime/task.ts';
 import type { NodesCall } from './rule.ts';
 
 /** While slots move all the time, the lowest slots of the primaries never settle. */

@@ -1,13 +1,13 @@
 // Commands that concern the connection itself.
 
 import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
-import { utf8Bytes } from '../bytes.ts';
 import { DATABASE_COUNT } from '../cross-slot/databases.ts';
-import { withOptionHint } from '../cross-slot/option-hint.ts';
 import type { Login } from '../nodes/greeting.ts';
+import { integerAt, textAt, wordAt } from '../protocol/arguments.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
+import { withOptionHint } from '../settings/option-hint.ts';
 import { emulatesDatabases, needsLogin } from '../settings/settings.ts';
-import type { Task } from '../task.ts';
-import { integerAt, textAt, wordAt } from './arguments.ts';
 import { nameProblem } from './client.ts';
 import type { Client, CommandRules, LocalRule } from './rule.ts';
 

@@ -2,8 +2,8 @@
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { infoOf, textOf } from '@slotmesh/resp/internal';
-import type { Task } from '../task.ts';
-import { decodeReply, merge, sum } from './merge-replies.ts';
+import { decodeReply, merge, sum } from '../protocol/merge-replies.ts';
+import type { Task } from '../runtime/task.ts';
 import type { CommandRules, NodesCall, ProxyFacts } from './rule.ts';
 
 /** Fields of which each node reports its share. */

@@ -2,19 +2,14 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { encodeCommand } from '@slotmesh/resp';
-import {
-  countDatabase,
-  flushDatabase,
-  randomKeyOfDatabase,
-  visibleKeys,
-  visibleScan,
-} from '../cross-slot/databases.ts';
+import { visibleKeys, visibleScan } from '../cross-slot/databases.ts';
+import { encodeArguments, listArguments } from '../protocol/arguments.ts';
+import { decodeReply, joinArrays, nullString, sameReply, sum } from '../protocol/merge-replies.ts';
+import { all, type Task } from '../runtime/task.ts';
 import { emulatesDatabases } from '../settings/settings.ts';
-import { all, type Task } from '../task.ts';
-import { encodeArguments, listArguments } from './arguments.ts';
 import { askAll } from './ask-all.ts';
 import { confirmOwners } from './confirm-owners.ts';
-import { decodeReply, joinArrays, nullString, sameReply, sum } from './merge-replies.ts';
+import { countDatabase, flushDatabase, randomKeyOfDatabase } from './database-scans.ts';
 import type { CommandRules, NodesCall, NodesRule } from './rule.ts';
 import { scan } from './scan.ts';
 

@@ -1,10 +1,10 @@
 // PROXY: what only the proxy knows. Redis has no command of this name.
 
 import { type Arguments, latin1, type ReplyWriter } from '@slotmesh/resp';
-import { latin1Bytes } from '../bytes.ts';
 import type { KeyFigure } from '../keys/key-traffic.ts';
-import { integerAt, textAt, wordAt } from './arguments.ts';
-import { merge, type Replies, sameReply } from './merge-replies.ts';
+import { integerAt, textAt, wordAt } from '../protocol/arguments.ts';
+import { merge, type Replies, sameReply } from '../protocol/merge-replies.ts';
+import { latin1Bytes } from '../runtime/bytes.ts';
 import type { CommandRules, ProxyFacts } from './rule.ts';
 
 const SHOWN_BY_DEFAULT = 10;

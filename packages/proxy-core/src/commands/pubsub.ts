@@ -1,9 +1,6 @@
 // Pub/sub. For PUBSUB all nodes are asked, because each knows only its own subscribers.
 
 import type { MemoryBudget } from '@slotmesh/machine';
-import { compactText, latin1Bytes } from '../bytes.ts';
-import { isEventChannel } from '../pubsub/key-events.ts';
-import { askAll } from './ask-all.ts';
 import {
   arrayOf,
   eachElement,
@@ -13,7 +10,10 @@ import {
   nextOf,
   type Replies,
   stringIn,
-} from './merge-replies.ts';
+} from '../protocol/merge-replies.ts';
+import { isEventChannel } from '../pubsub/key-events.ts';
+import { compactText, latin1Bytes } from '../runtime/bytes.ts';
+import { askAll } from './ask-all.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
 /** The heap for a name in a set, without its characters. */

@@ -4,14 +4,14 @@ import type { MemoryBudget, Random } from '@slotmesh/machine';
 import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
 import type { GuardedScripts } from '../cross-slot/guarded-scripts.ts';
-import type { Connection, HostTime } from '../host.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Login } from '../nodes/greeting.ts';
+import type { Replies } from '../protocol/merge-replies.ts';
 import type { SubscriptionKind } from '../pubsub/subscription.ts';
+import type { Connection, HostTime } from '../runtime/host.ts';
+import type { Task } from '../runtime/task.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
-import type { Task } from '../task.ts';
 import type { Accounts } from '../users/accounts.ts';
-import type { Replies } from './merge-replies.ts';
 
 /** Which replies a client gets: see CLIENT REPLY. `skip` is for the next reply only. */
 export type ReplyMode = 'on' | 'off' | 'skip';

@@ -13,12 +13,12 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
-import { concatBytes, latin1Bytes } from '../bytes.ts';
 import { addressOf } from '../nodes/members.ts';
-import type { Task } from '../task.ts';
-import { encodeArguments, textAt } from './arguments.ts';
+import { encodeArguments, textAt } from '../protocol/arguments.ts';
+import { decodeTextReply, elementsOf, errorReply, joinArrays } from '../protocol/merge-replies.ts';
+import { concatBytes, latin1Bytes } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
 import { confirmOwners } from './confirm-owners.ts';
-import { decodeTextReply, elementsOf, errorReply, joinArrays } from './merge-replies.ts';
 import type { NodesCall } from './rule.ts';
 
 const MARK_BITS = 6n;

@@ -1,10 +1,10 @@
 // Scripts and functions are loaded into all primaries, because their keys may be anywhere.
 
 import { encodeCommand } from '@slotmesh/resp';
+import { listArguments } from '../protocol/arguments.ts';
+import { errorOf, isString, sameReply, smallest } from '../protocol/merge-replies.ts';
 import { emulatesDatabases } from '../settings/settings.ts';
-import { listArguments } from './arguments.ts';
 import { askAll } from './ask-all.ts';
-import { errorOf, isString, sameReply, smallest } from './merge-replies.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
 const everywhere: CommandRule = {

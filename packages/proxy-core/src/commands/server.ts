@@ -2,9 +2,9 @@
 
 import type { Command } from '@slotmesh/command-table';
 import { latin1 } from '@slotmesh/resp';
-import { listArguments } from './arguments.ts';
+import { listArguments } from '../protocol/arguments.ts';
+import { type Combine, largest, sameReply, smallest, sum } from '../protocol/merge-replies.ts';
 import { askAll, ON_EVERY_NODE, onEveryNode } from './ask-all.ts';
-import { type Combine, largest, sameReply, smallest, sum } from './merge-replies.ts';
 import { FOR_ONE_NODE } from './refused.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 

@@ -2,9 +2,8 @@
 // node. COMMANDLOG has the same entries as its type `slow`. Its other types are those of the primaries.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { utf8Text } from '../bytes.ts';
 import type { SlowCommand } from '../metrics/slow-log.ts';
-import { integerAt, wordAt } from './arguments.ts';
+import { integerAt, wordAt } from '../protocol/arguments.ts';
 import {
   arrayOf,
   decodeReply,
@@ -14,7 +13,8 @@ import {
   type Replies,
   sameReply,
   sum,
-} from './merge-replies.ts';
+} from '../protocol/merge-replies.ts';
+import { utf8Text } from '../runtime/bytes.ts';
 import type { CommandRules, NodesRule, ProxyFacts, ProxyRule } from './rule.ts';
 
 const SHOWN_BY_DEFAULT = 10;

@@ -4,11 +4,11 @@
 // So the question takes a connection of its own, after a write that changes nothing.
 
 import { encodeCommand } from '@slotmesh/resp';
-import { latin1Bytes, startsWith } from '../bytes.ts';
 import { NO_REPLY } from '../nodes/pinned-caller.ts';
-import { all, type Task } from '../task.ts';
+import { smallest } from '../protocol/merge-replies.ts';
+import { latin1Bytes, startsWith } from '../runtime/bytes.ts';
+import { all, type Task } from '../runtime/task.ts';
 import { confirmOwners } from './confirm-owners.ts';
-import { smallest } from './merge-replies.ts';
 import type { CommandRules, NodesCall } from './rule.ts';
 
 /** Restores no functions: the payload is only the RDB version 10 and a checksum. It is replicated, and touches no key. */

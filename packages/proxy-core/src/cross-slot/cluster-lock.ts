@@ -9,9 +9,9 @@ import { keyForSlot } from '@slotmesh/crc16-slots';
 import type { Random } from '@slotmesh/machine';
 import { encodeCommand } from '@slotmesh/resp';
 import { refusalOf } from '@slotmesh/router';
-import { startsWith } from '../bytes.ts';
 import { callSlot, type Routing } from '../nodes/call-slot.ts';
-import { all, delay, type Task } from '../task.ts';
+import { startsWith } from '../runtime/bytes.ts';
+import { all, delay, type Task } from '../runtime/task.ts';
 
 export const LOCK_PREFIX = '__lock__:';
 /** The keys expire after this time, in case their proxy has crashed. */

@@ -4,28 +4,16 @@
 // has no braces, so hash tags work as before.
 
 import { CommandFlag } from '@slotmesh/command-table';
-import { keySlot } from '@slotmesh/crc16-slots';
-import { type Arguments, encodeCommand } from '@slotmesh/resp';
+import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, SEVERAL_SLOTS, type SlotFinder } from '@slotmesh/router';
-import { ByteBuffer } from '../byte-buffer.ts';
-import { concatBytes, latin1Bytes, startsWith } from '../bytes.ts';
-import { argumentsOf, sizeOf, wordAt } from '../commands/arguments.ts';
-import {
-  eachElement,
-  elementsOf,
-  errorOf,
-  errorReply,
-  isString,
-  nullString,
-  stringIn,
-  stringReply,
-} from '../commands/merge-replies.ts';
-import type { NodesCall } from '../commands/rule.ts';
-import { scan } from '../commands/scan.ts';
-import { sortPatternsOf } from '../commands/sort.ts';
-import { all, type Task } from '../task.ts';
+import { argumentsOf, sizeOf, wordAt } from '../protocol/arguments.ts';
+import { eachElement, isString, stringIn, stringReply } from '../protocol/merge-replies.ts';
+import { sortPatternsOf } from '../protocol/sort.ts';
+import { ByteBuffer } from '../runtime/byte-buffer.ts';
+import { concatBytes, latin1Bytes, startsWith } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
+import { withPrefixHint } from '../settings/option-hint.ts';
 import { LOCK_PREFIX } from './cluster-lock.ts';
-import { withPrefixHint } from './option-hint.ts';
 
 export const DATABASE_COUNT = 16;
 
@@ -37,11 +25,7 @@ const MINUS = 0x2d;
 const PERCENT = 0x25;
 const UNDERSCORE = 0x5f;
 const LF = 0x0a;
-const KEYS_PER_SCAN = '1000';
-const DRAWS_MAX = 16;
 const MATCH_ALL: Arguments = argumentsOf(['MATCH', '*'].map(latin1Bytes));
-/** Only a pattern for all keys matches this name. */
-const ANY_KEY = '\0any key\0';
 
 /** Channels belong to no database, although they have slots. */
 const CHANNEL_COMMANDS = new Set(['spublish', 'ssubscribe', 'sunsubscribe']);
@@ -169,11 +153,11 @@ function mapElements(
 }
 
 /** A null `database` is one of the nodes' own, where only the proxy's locks are hidden. */
-function isVisible(database: number | null, key: Uint8Array): boolean {
+export function isVisible(database: number | null, key: Uint8Array): boolean {
   return (database === null || databaseOfKey(key) === database) && !startsWith(key, LOCK_PREFIX);
 }
 
-function* keysOfDatabase(database: number | null, array: Uint8Array): Generator<Uint8Array> {
+export function* keysOfDatabase(database: number | null, array: Uint8Array): Generator<Uint8Array> {
   for (const element of eachElement(array)) {
     const key = stringIn(element);
     if (isVisible(database, key)) yield key;
@@ -195,64 +179,4 @@ export function visibleKeys(database: number | null, reply: Uint8Array): Uint8Ar
 /** The same for SCAN. */
 export function visibleScan(database: number | null, reply: Uint8Array): Uint8Array {
   return mapElements(reply, (one, i) => (i === 0 ? one : visibleKeys(database, one)));
-}
-
-/** FLUSHDB. A node's own would delete the keys of all databases. */
-export function* flushDatabase(call: NodesCall): Task<Uint8Array> {
-  const { args } = call;
-  if (args.count > 2 || (args.count === 2 && !/^a?sync$/.test(wordAt(args, 1)))) {
-    return errorReply('ERR syntax error');
-  }
-  // Otherwise the keys that the user may delete would be gone, and the others would stay.
-  if (!call.mayRun(['UNLINK', PREFIXES[call.client.database] + ANY_KEY])) {
-    return errorReply('NOPERM through the proxy FLUSHDB needs UNLINK for all keys of the database');
-  }
-  const unlink = (key: Uint8Array) => call.send(keySlot(key), encodeCommand(['UNLINK', key]));
-  const error = yield* scanDatabase(call, function* (keys) {
-    return errorOf(yield* all(keys.map(unlink)));
-  });
-  return error ?? latin1Bytes('+OK\r\n');
-}
-
-/** DBSIZE. */
-export function* countDatabase(call: NodesCall): Task<Uint8Array> {
-  let count = 0;
-  const error = yield* scanDatabase(call, (keys) => {
-    count += keys.length;
-    return null;
-  });
-  return error ?? latin1Bytes(`:${count}\r\n`);
-}
-
-/** RANDOMKEY in database 0. `draw` returns a key of any database. If it finds only others, the result is the first key of a scan. */
-export function* randomKeyOfDatabase(
-  call: NodesCall,
-  draw: () => Task<Uint8Array>,
-): Task<Uint8Array> {
-  for (let i = 0; i < DRAWS_MAX; i++) {
-    const reply = yield* draw();
-    if (!isString(reply) || isVisible(0, stringIn(reply))) return reply;
-  }
-  const found = yield* scanDatabase(call, ([key]) => (key === undefined ? null : stringReply(key)));
-  return found ?? nullString(call.client.protocol);
-}
-
-/** Passes the keys of the client's database to `visit`, with their prefix. Ends with the first reply of `visit` or error of a node, or null. */
-function* scanDatabase(
-  call: NodesCall,
-  visit: (keys: Uint8Array[]) => Task<Uint8Array | null> | Uint8Array | null,
-): Task<Uint8Array | null> {
-  const { database } = call.client;
-  const options = ['MATCH', `${PREFIXES[database]}*`, 'COUNT', KEYS_PER_SCAN].map(latin1Bytes);
-  let cursor = latin1Bytes('0');
-  do {
-    const reply = yield* scan(call, argumentsOf([latin1Bytes('SCAN'), cursor, ...options]));
-    if (reply[0] === MINUS) return reply;
-    const [next, keys] = elementsOf(reply);
-    const visiting = visit([...keysOfDatabase(database, keys)]);
-    const result = visiting === null || visiting instanceof Uint8Array ? visiting : yield* visiting;
-    if (result !== null) return result;
-    cursor = stringIn(next);
-  } while (!startsWith(cursor, '0'));
-  return null;
 }

@@ -3,12 +3,12 @@
 
 import { sha1Hex } from '@slotmesh/acl';
 import { type Arguments, encodeCommand } from '@slotmesh/resp';
-import { latin1Bytes } from '../bytes.ts';
-import { integerAt, withChanges, wordAt } from '../commands/arguments.ts';
-import { errorOf, isString, stringIn } from '../commands/merge-replies.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
-import { all, type Task } from '../task.ts';
+import { integerAt, withChanges, wordAt } from '../protocol/arguments.ts';
+import { errorOf, isString, stringIn } from '../protocol/merge-replies.ts';
+import { latin1Bytes } from '../runtime/bytes.ts';
+import { all, type Task } from '../runtime/task.ts';
 import { learnedKeyRules } from './key-rules.ts';
 import { guardedLibrary, guardedScript } from './script-guard.ts';
 

@@ -5,11 +5,11 @@
 import { CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
-import { textAt, wordAt } from '../commands/arguments.ts';
-import { sortPatternsOf } from '../commands/sort.ts';
-import { findCall, WHOLE_KEYSPACE_COMMANDS } from '../commands/whole-keyspace.ts';
+import { textAt, wordAt } from '../protocol/arguments.ts';
+import { sortPatternsOf } from '../protocol/sort.ts';
+import { findCall, WHOLE_KEYSPACE_COMMANDS } from '../protocol/whole-keyspace.ts';
+import { withPrefixHint } from '../settings/option-hint.ts';
 import { databaseOfKey } from './databases.ts';
-import { withPrefixHint } from './option-hint.ts';
 
 /** What a script may not call. Outside of database 0 it may not list or count keys either. */
 const SWITCHING_CALLS: readonly string[] = ['flushdb', 'select', 'move', 'swapdb'];

@@ -2,10 +2,10 @@
 // `call` and `pcall` check each command first. So it sees computed names too, and works on nodes of every make.
 
 import { latin1 } from '@slotmesh/resp';
-import { concatBytes, latin1Bytes, startsWith } from '../bytes.ts';
-import { TEXT_BYTES_MAX } from '../commands/arguments.ts';
+import { TEXT_BYTES_MAX } from '../protocol/arguments.ts';
+import { concatBytes, latin1Bytes, startsWith } from '../runtime/bytes.ts';
+import { withPrefixHint } from '../settings/option-hint.ts';
 import { KEYS_BY_RULES } from './key-rules.ts';
-import { withPrefixHint } from './option-hint.ts';
 
 const LF = 0x0a;
 /** DBSIZE scans for the keys of other databases, which blocks the node. On a node with more keys it counts all databases. */

@@ -4,8 +4,8 @@
 // queue, and there is no deadlock. Its holder may use a slot while it is first there, and leaves the queue after its last use. So
 // transactions on the same slots follow each other at the distance of one part, not of a whole transaction.
 
-import type { HostTime, Timer } from '../host.ts';
-import { type Task, waitFor } from '../task.ts';
+import type { HostTime, Timer } from '../runtime/host.ts';
+import { type Task, waitFor } from '../runtime/task.ts';
 
 export class SlotLocks {
   /** Whether any slot is locked. Read for every command. */

@@ -2,8 +2,8 @@
 
 import { CommandDecoder } from '@slotmesh/resp';
 import type { RoutedRequest } from '@slotmesh/router';
-import { concatBytes, utf8Bytes } from '../bytes.ts';
-import type { HostTime } from '../host.ts';
+import { concatBytes, utf8Bytes } from '../runtime/bytes.ts';
+import type { HostTime } from '../runtime/host.ts';
 
 /** Longer commands and arguments are cut, as in Redis. */
 const ARGUMENTS_MAX = 32;

@@ -9,8 +9,8 @@ import {
   ReplyError,
 } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
-import type { HostNetwork } from '../host.ts';
-import { type Task, waitFor } from '../task.ts';
+import type { HostNetwork } from '../runtime/host.ts';
+import { type Task, waitFor } from '../runtime/task.ts';
 import { type Greeting, needsNoPassword } from './greeting.ts';
 
 /** The message of an {@link AskError} for a silent node. */

@@ -1,7 +1,7 @@
 // Hot path: per transaction and per script. Makes one reply of the replies to several commands that were sent together.
 
 import { refusalOf } from '@slotmesh/router';
-import { concatBytes, startsWith, utf8Bytes } from '../bytes.ts';
+import { concatBytes, startsWith, utf8Bytes } from '../runtime/bytes.ts';
 
 const MINUS = 0x2d;
 const ABORTED = '-EXECABORT Transaction discarded because of: ';

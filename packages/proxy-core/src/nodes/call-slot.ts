@@ -1,9 +1,9 @@
 // Commands of the proxy itself. The router repeats them like those of clients.
 
 import type { RequestBatch, RequestRouter, SlotFinder, SlotTable } from '@slotmesh/router';
-import { decodeArguments } from '../commands/arguments.ts';
-import type { HostNetwork, HostTime } from '../host.ts';
-import { type Task, waitFor } from '../task.ts';
+import { decodeArguments } from '../protocol/arguments.ts';
+import type { HostNetwork, HostTime } from '../runtime/host.ts';
+import { type Task, waitFor } from '../runtime/task.ts';
 import type { SharedCaller } from './caller.ts';
 
 /** What sends commands to the nodes. */

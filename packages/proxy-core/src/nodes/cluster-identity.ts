@@ -21,9 +21,9 @@ import {
   type SlotTable,
 } from '@slotmesh/router';
 import { readMemberList } from '@slotmesh/router/internal';
-import type { HostNetwork } from '../host.ts';
-import { all, startTask, type Task } from '../task.ts';
-import type { Turn } from '../turn.ts';
+import type { HostNetwork } from '../runtime/host.ts';
+import { all, startTask, type Task } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
 import { AskError, askNode, TIMED_OUT } from './ask-node.ts';
 import type { Greeting } from './greeting.ts';
 import { addressOf } from './members.ts';

@@ -13,14 +13,14 @@ import {
   SlotFinder,
   SlotTable,
 } from '@slotmesh/router';
-import { Alarm, repeat } from '../alarm.ts';
-import { PROXY_COMMAND } from '../commands/proxy-command.ts';
-import type { HostNetwork, HostTime, Log, Timer } from '../host.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Gauges } from '../metrics/prometheus.ts';
+import { PROXY_COMMAND } from '../protocol/proxy-command.ts';
+import { Alarm, repeat } from '../runtime/alarm.ts';
+import type { HostNetwork, HostTime, Log, Timer } from '../runtime/host.ts';
+import { delay, startTask, type Task } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
-import { delay, startTask, type Task } from '../task.ts';
-import type { Turn } from '../turn.ts';
 import { Accesses, OWN_ACCESS } from './accesses.ts';
 import { AskError, askNode } from './ask-node.ts';
 import { type Caller, SharedCaller } from './caller.ts';

@@ -2,8 +2,8 @@
 // is refreshed often at first. The usual growing distances would take longer than the failover.
 
 import type { ClusterNode, NodeAddress, SlotTable } from '@slotmesh/router';
-import { Alarm } from '../alarm.ts';
-import type { HostTime } from '../host.ts';
+import { Alarm } from '../runtime/alarm.ts';
+import type { HostTime } from '../runtime/host.ts';
 import { addressOf } from './members.ts';
 
 /** A failover that takes longer than this waits for a timeout. */

@@ -5,9 +5,9 @@
 // lead to several nodes, so the check must have reached the same IP address as the connection.
 
 import type { NodeAddress } from '@slotmesh/router';
-import type { Connection, ConnectionHandler, HostNetwork } from '../host.ts';
-import { startTask } from '../task.ts';
-import type { Turn } from '../turn.ts';
+import type { Connection, ConnectionHandler, HostNetwork } from '../runtime/host.ts';
+import { startTask } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { addressOf } from './members.ts';
 

@@ -3,8 +3,8 @@
 import { encodeCommand, type Reply } from '@slotmesh/resp';
 import { fieldsOf } from '@slotmesh/resp/internal';
 import type { NodeAddress } from '@slotmesh/router';
-import { decodeTextReply } from '../commands/merge-replies.ts';
-import type { Task } from '../task.ts';
+import { decodeTextReply } from '../protocol/merge-replies.ts';
+import type { Task } from '../runtime/task.ts';
 import { callSlot, type Routing } from './call-slot.ts';
 
 const CLUSTER_SHARDS: Uint8Array = encodeCommand(['CLUSTER', 'SHARDS']);

@@ -4,7 +4,7 @@
 // hostname comes from the list of all members.
 
 import type { NodeAddress } from '@slotmesh/router';
-import type { Connection, ConnectionHandler, HostNetwork } from '../host.ts';
+import type { Connection, ConnectionHandler, HostNetwork } from '../runtime/host.ts';
 import { addressOf, type Member } from './members.ts';
 
 export class NamedNetwork implements HostNetwork {

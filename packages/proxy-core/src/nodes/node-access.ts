@@ -1,8 +1,8 @@
 // The connections to the nodes for one protocol, one login and one database.
 
-import { ListSignals } from '../cross-slot/list-signals.ts';
 import type { Greeting } from './greeting.ts';
 import { LinkPool } from './link-pool.ts';
+import { ListSignals } from './list-signals.ts';
 import type { LinkHost } from './node-link.ts';
 import { SharedLinks } from './shared-links.ts';
 

@@ -7,9 +7,9 @@ import { COMMANDS, type Command } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, encodeCommand, type Reply } from '@slotmesh/resp';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
-import { textAt } from '../commands/arguments.ts';
-import { decodeTextReply } from '../commands/merge-replies.ts';
-import type { Task } from '../task.ts';
+import { textAt } from '../protocol/arguments.ts';
+import { decodeTextReply } from '../protocol/merge-replies.ts';
+import type { Task } from '../runtime/task.ts';
 import { callSlot, type Routing } from './call-slot.ts';
 
 /** The replies to these describe a node. */

@@ -20,11 +20,17 @@ import {
   readRedirection,
   refusalOf,
 } from '@slotmesh/router';
-import { concatBytes, startsWith, utf8Bytes } from '../bytes.ts';
-import type { Connection, ConnectionHandler, HostNetwork, HostTime, Timer } from '../host.ts';
 import type { Metrics, ReplyObserver } from '../metrics/metrics.ts';
-import { BlockPool, Output } from '../output.ts';
-import type { Turn } from '../turn.ts';
+import { concatBytes, startsWith, utf8Bytes } from '../runtime/bytes.ts';
+import type {
+  Connection,
+  ConnectionHandler,
+  HostNetwork,
+  HostTime,
+  Timer,
+} from '../runtime/host.ts';
+import { BlockPool, Output } from '../runtime/output.ts';
+import type { Turn } from '../runtime/turn.ts';
 import { BatchReplies, batchError, causeOf } from './batch-replies.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { RequestLink } from './request-link.ts';

@@ -1,7 +1,7 @@
 // What is wrong with the nodes, for the log and for the errors that clients get.
 
 import type { NodeAddress, Obstacle } from '@slotmesh/router';
-import type { Log } from '../host.ts';
+import type { Log } from '../runtime/host.ts';
 
 interface Diagnosis {
   readonly pattern: RegExp;

@@ -1,7 +1,7 @@
 // Commands that need a connection of their own: those that block, and transactions with WATCH.
 
 import type { ClusterNode, RequestBatch, RoutedRequest } from '@slotmesh/router';
-import { type Task, waitFor } from '../task.ts';
+import { type Task, waitFor } from '../runtime/task.ts';
 import { Caller } from './caller.ts';
 import type { LinkPool } from './link-pool.ts';
 import type { LinkHost, NodeLink } from './node-link.ts';

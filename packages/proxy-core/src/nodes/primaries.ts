@@ -5,9 +5,9 @@
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { encodeCommand } from '@slotmesh/resp';
 import { ClusterNode, readClusterView } from '@slotmesh/router';
-import { decodeTextReply } from '../commands/merge-replies.ts';
-import { delay, startTask, type Task } from '../task.ts';
-import type { Turn } from '../turn.ts';
+import { decodeTextReply } from '../protocol/merge-replies.ts';
+import { delay, startTask, type Task } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
 import { callSlot, type Routing } from './call-slot.ts';
 import { addressOf, listMembers } from './members.ts';
 import type { NamedNetwork } from './named-network.ts';

@@ -10,9 +10,9 @@ import {
   SlotRefresher,
   type SlotTable,
 } from '@slotmesh/router';
-import { Alarm } from '../alarm.ts';
-import { startTask, type Task } from '../task.ts';
-import type { Turn } from '../turn.ts';
+import { Alarm } from '../runtime/alarm.ts';
+import { startTask, type Task } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
 import { AskError } from './ask-node.ts';
 import { ANSWER_TIMEOUT_MS, type Answer, type ClusterIdentity } from './cluster-identity.ts';
 

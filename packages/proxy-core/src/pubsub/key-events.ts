@@ -1,7 +1,7 @@
 // Keyspace notifications. Other messages reach every node over the cluster bus, but an event exists only on the node of its key.
 
 import { type Arguments, latin1 } from '@slotmesh/resp';
-import { startsWith } from '../bytes.ts';
+import { startsWith } from '../runtime/bytes.ts';
 import { kindOfKey, literalStartOf, nameOfKey } from './subscription.ts';
 
 const LF = 0x0a;

@@ -1,7 +1,7 @@
 // Subscriptions that one connection has to begin or to end. They are sent in waves: a node closes a subscriber's connection when too many
 // confirmations wait there.
 
-import { all, type Task } from '../task.ts';
+import { all, type Task } from '../runtime/task.ts';
 import { kindOfKey } from './subscription.ts';
 
 const WAVE_NAMES_MAX = 1024;

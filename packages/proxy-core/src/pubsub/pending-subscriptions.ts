@@ -9,8 +9,8 @@
 // Celery would wait for ever. PUBLISH may come through another proxy, so GET has to wait too.
 
 import { latin1 } from '@slotmesh/resp';
-import type { HostTime } from '../host.ts';
-import { all, type Task, waitFor } from '../task.ts';
+import type { HostTime } from '../runtime/host.ts';
+import { all, type Task, waitFor } from '../runtime/task.ts';
 import {
   keyOf,
   kindOfKey,

@@ -1,9 +1,9 @@
 // While a subscription moves, the old and the new node send the same messages. Each must reach the client once.
 
-import { compactText } from '../bytes.ts';
-import type { ClientMemory } from '../client-memory.ts';
-import type { HostTime } from '../host.ts';
-import { all, delay, type Task, waitFor } from '../task.ts';
+import { compactText } from '../runtime/bytes.ts';
+import type { ClientMemory } from '../runtime/client-memory.ts';
+import type { HostTime } from '../runtime/host.ts';
+import { all, delay, type Task, waitFor } from '../runtime/task.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
 
 /** Two nodes that are running get their copies of one message within this time. */

@@ -2,12 +2,12 @@
 
 import { encodeCommand, latin1, ProtocolError } from '@slotmesh/resp';
 import { type ClusterNode, RawReplies } from '@slotmesh/router';
-import { encodeTexts } from '../byte-buffer.ts';
-import { concatBytes } from '../bytes.ts';
-import { elementsOf, isString, stringIn } from '../commands/merge-replies.ts';
-import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../host.ts';
 import { type Greeting, needsNoPassword } from '../nodes/greeting.ts';
-import { type Task, waitFor } from '../task.ts';
+import { elementsOf, isString, stringIn } from '../protocol/merge-replies.ts';
+import { encodeTexts } from '../runtime/byte-buffer.ts';
+import { concatBytes } from '../runtime/bytes.ts';
+import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../runtime/host.ts';
+import { type Task, waitFor } from '../runtime/task.ts';
 import { KIND_LENGTH, keyOf, kindOfKey, PREFIXES, type SubscriptionKind } from './subscription.ts';
 
 const MINUS = 0x2d;

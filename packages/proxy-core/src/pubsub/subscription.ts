@@ -1,6 +1,6 @@
 // What a client can subscribe to. A client can have a million subscriptions, so each is just one string: its key.
 
-import { compactText } from '../bytes.ts';
+import { compactText } from '../runtime/bytes.ts';
 
 /** Channels, patterns, and channels of sharded pub/sub. */
 export type SubscriptionKind = 'channel' | 'pattern' | 'shardChannel';

@@ -10,15 +10,15 @@
 // Only subscriptions that are in doubt are compared, so a change costs what it touches. A regular check looks at their groups alone.
 
 import type { ClusterNode } from '@slotmesh/router';
-import { repeat } from '../alarm.ts';
-import { ByteBuffer } from '../byte-buffer.ts';
-import type { ClientMemory } from '../client-memory.ts';
-import type { Connection, Timer } from '../host.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { addressOf } from '../nodes/members.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import type { PrimariesWatcher } from '../nodes/primaries.ts';
-import { all, delay, startTask, type Task, waitFor } from '../task.ts';
+import { repeat } from '../runtime/alarm.ts';
+import { ByteBuffer } from '../runtime/byte-buffer.ts';
+import type { ClientMemory } from '../runtime/client-memory.ts';
+import type { Connection, Timer } from '../runtime/host.ts';
+import { all, delay, startTask, type Task, waitFor } from '../runtime/task.ts';
 import { kindOfMessage } from './key-events.ts';
 import { firstError, LinkChanges } from './link-changes.ts';
 import { RepeatedMessages } from './repeated-messages.ts';

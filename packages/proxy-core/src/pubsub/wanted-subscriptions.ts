@@ -1,8 +1,8 @@
 // The subscriptions that one client wants, in groups that belong on the same nodes. A change of the cluster then concerns whole groups.
 
 import { keySlot } from '@slotmesh/crc16-slots';
-import { latin1Bytes } from '../bytes.ts';
-import type { ClientMemory } from '../client-memory.ts';
+import { latin1Bytes } from '../runtime/bytes.ts';
+import type { ClientMemory } from '../runtime/client-memory.ts';
 import { mayReceiveEvents } from './key-events.ts';
 import {
   costOfName,

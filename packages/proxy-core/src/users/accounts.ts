@@ -4,13 +4,13 @@
 
 import { AclError, AclLog, type User } from '@slotmesh/acl';
 import { encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
-import { repeat } from '../alarm.ts';
-import { decodeReply } from '../commands/merge-replies.ts';
-import type { Log, Timer } from '../host.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { type Login, refusesLogin } from '../nodes/greeting.ts';
-import { all, startTask, type Task } from '../task.ts';
+import { decodeReply } from '../protocol/merge-replies.ts';
+import { repeat } from '../runtime/alarm.ts';
+import type { Log, Timer } from '../runtime/host.ts';
+import { all, startTask, type Task } from '../runtime/task.ts';
 import { Account, type AccountClient } from './account.ts';
 import { readUser } from './read-user.ts';
 

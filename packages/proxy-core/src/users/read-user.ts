@@ -3,7 +3,7 @@
 import { AclError, type User, Users } from '@slotmesh/acl';
 import { COMMANDS, type Command, CommandTable } from '@slotmesh/command-table';
 import { latin1, type Reply } from '@slotmesh/resp';
-import { utf8Bytes } from '../bytes.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
 
 /** The proxy does not know how many databases the nodes have. So FLUSHALL needs `alldbs`. */
 const DATABASES_MAX = 2 ** 31 - 1;

@@ -12,11 +12,11 @@ import type { Denial, User } from '@slotmesh/acl';
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
-import { latin1Bytes, utf8Text } from '../bytes.ts';
-import { argumentsOf, wordAt } from '../commands/arguments.ts';
-import { sortPatternsOf } from '../commands/sort.ts';
-import { withPrefixHint } from '../cross-slot/option-hint.ts';
 import type { NodeCommands } from '../nodes/node-commands.ts';
+import { argumentsOf, wordAt } from '../protocol/arguments.ts';
+import { sortPatternsOf } from '../protocol/sort.ts';
+import { latin1Bytes, utf8Text } from '../runtime/bytes.ts';
+import { withPrefixHint } from '../settings/option-hint.ts';
 import type { Account } from './account.ts';
 import { canCheck, userForTable } from './read-user.ts';
 

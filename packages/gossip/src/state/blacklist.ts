@@ -2,7 +2,7 @@
 // an operator has time to tell every node to forget it. The forgotten-node extension also tells
 // them.
 
-import { BANS_PER_MESSAGE_MAX, BLACKLIST_MAX } from '../limits.ts';
+import { BANS_PER_MESSAGE_MAX, BLACKLIST_MAX } from './limits.ts';
 
 /** A ban as other nodes are told about it. */
 export interface Ban {

@@ -11,21 +11,23 @@
 //
 // A part that fails stops the sequence. Nothing is undone, and the reply says for each command what has become of it.
 
+import type { Random } from '@slotmesh/machine';
 import { encodeCommand } from '@slotmesh/resp';
 import { refusalOf } from '@slotmesh/router';
-import { ByteBuffer } from '../byte-buffer.ts';
-import { concatBytes, startsWith, utf8Text } from '../bytes.ts';
-import type { SessionHost } from '../clients/session-host.ts';
-import { EXEC, hasRun, MULTI, type Sender, SlotTransaction } from '../clients/slot-transaction.ts';
-import { StepFlag, Steps } from '../clients/steps.ts';
-import type { Transaction } from '../clients/transaction.ts';
-import type { Watch } from '../clients/watch.ts';
-import { arrayOf, eachElement, errorOf, errorReply, nullArray } from '../commands/merge-replies.ts';
+import { ClusterLock } from '../cross-slot/cluster-lock.ts';
+import type { SlotLocks, Ticket } from '../cross-slot/slot-locks.ts';
 import { callBatch } from '../nodes/call-slot.ts';
-import { all, startTask, type Task } from '../task.ts';
-import { ClusterLock } from './cluster-lock.ts';
-import type { Ticket } from './slot-locks.ts';
+import type { Cluster } from '../nodes/cluster.ts';
+import { arrayOf, eachElement, errorOf, errorReply, nullArray } from '../protocol/merge-replies.ts';
+import { ByteBuffer } from '../runtime/byte-buffer.ts';
+import { concatBytes, startsWith, utf8Text } from '../runtime/bytes.ts';
+import { all, startTask, type Task } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
+import { EXEC, hasRun, MULTI, type Sender, SlotTransaction } from './slot-transaction.ts';
+import { StepFlag, Steps } from './steps.ts';
+import type { Transaction } from './transaction.ts';
 import { TransactionParts } from './transaction-parts.ts';
+import type { Watch } from './watch.ts';
 
 const LF = 0x0a;
 const ABORTED = 'EXECABORT Transaction discarded because of: ';
@@ -37,8 +39,16 @@ const SKIPPED: Uint8Array = errorReply(
 /** This many parts are rehearsed at a time. */
 const REHEARSED_PARTS_MAX = 256;
 
+/** What a split transaction needs of the proxy. */
+interface TransactionHost {
+  readonly cluster: Cluster;
+  readonly locks: SlotLocks;
+  readonly random: Random;
+  readonly turn: Turn;
+}
+
 export class SplitTransaction {
-  readonly #proxy: SessionHost;
+  readonly #proxy: TransactionHost;
   readonly #sender: Sender;
   readonly #transaction: Transaction;
   readonly #watches: readonly Watch[];
@@ -47,7 +57,7 @@ export class SplitTransaction {
   readonly #parts: TransactionParts;
 
   /** Takes over the watches. */
-  constructor(proxy: SessionHost, sender: Sender, transaction: Transaction, watches: Watch[]) {
+  constructor(proxy: TransactionHost, sender: Sender, transaction: Transaction, watches: Watch[]) {
     this.#proxy = proxy;
     this.#sender = sender;
     this.#transaction = transaction;

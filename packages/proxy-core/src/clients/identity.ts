@@ -2,16 +2,16 @@
 
 import type { AclLogEvent } from '@slotmesh/acl';
 import { type Arguments, latin1 } from '@slotmesh/resp';
-import { utf8Bytes } from '../bytes.ts';
 import { lineOf } from '../commands/client.ts';
 import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { Login } from '../nodes/greeting.ts';
 import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
 import { emulatesDatabases } from '../settings/settings.ts';
-import type { Task } from '../task.ts';
-import { type Account, type AccountClient, NO_ANSWER } from './account.ts';
-import { type Refusal, refusalFor } from './rights.ts';
+import { type Account, type AccountClient, NO_ANSWER } from '../users/account.ts';
+import { type Refusal, refusalFor } from '../users/rights.ts';
 
 /** The default of `acllog-max-len`. */
 const DENIALS_MAX = 128;

@@ -11,9 +11,9 @@
 
 import { type BusHeader, MessageFlag } from '@slotmesh/cluster-bus';
 import { CLOCK_RATE_SAFETY, type NodeIndex, voteValidityMs } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { takeEpoch } from '../slots/config-epoch.ts';
-import { majorityAnsweredMs } from './majority.ts';
+import { majorityAnsweredMs } from '../lease/majority.ts';
+import type { GossipContext } from '../state/context.ts';
+import { takeEpoch } from './config-epoch.ts';
 
 /**
  * Notes whether the answer of a voter says that it has voted against this node. `sentMs`: when the

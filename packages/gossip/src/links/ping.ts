@@ -8,15 +8,15 @@ import {
   type PingMessage,
 } from '@slotmesh/cluster-bus';
 import { type LinkId, NO_LINK, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
-import { identityEntry, isDuplicateProbe } from '../duplicate-id/process-identity.ts';
 import { answerMarks } from '../lease/lease-answers.ts';
-import { proofEntry } from '../links/link-proof.ts';
-import { isInbound } from '../links/link-table.ts';
-import { ProofSupport } from '../links/peer-proofs.ts';
-import { extensionsFor } from './extensions.ts';
-import { gossipSection } from './gossip-section.ts';
-import { buildHeader } from './header.ts';
+import { extensionsFor } from '../messages/extensions.ts';
+import { gossipSection } from '../messages/gossip-section.ts';
+import { buildHeader } from '../messages/header.ts';
+import { identityEntry, isDuplicateProbe } from '../messages/process-identity.ts';
+import type { GossipContext } from '../state/context.ts';
+import { isInbound } from '../state/link-table.ts';
+import { ProofSupport } from '../state/peer-proofs.ts';
+import { proofEntry } from './link-proof.ts';
 
 const NO_ENTRIES: readonly GossipEntry[] = [];
 

@@ -6,11 +6,11 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { encodeCommand, latin1 } from '@slotmesh/resp';
-import { isString } from '../commands/merge-replies.ts';
-import type { LinkPool } from '../nodes/link-pool.ts';
-import type { LinkHost } from '../nodes/node-link.ts';
-import { PinnedCaller } from '../nodes/pinned-caller.ts';
-import { delay, startTask, type Task } from '../task.ts';
+import { isString } from '../protocol/merge-replies.ts';
+import { delay, startTask, type Task } from '../runtime/task.ts';
+import type { LinkPool } from './link-pool.ts';
+import type { LinkHost } from './node-link.ts';
+import { PinnedCaller } from './pinned-caller.ts';
 
 const MINUS = 0x2d;
 /** The timeout of BLMOVE. A list that no client waits for keeps its connection that long, for workers that ask every second. */

@@ -3,15 +3,15 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
-import { ByteBuffer, encodeTexts } from '../byte-buffer.ts';
-import { concatBytes, latin1Bytes } from '../bytes.ts';
-import { arrayOf, eachElement, errorReply, nextOf } from '../commands/merge-replies.ts';
-import { COUNT_COMMANDS, problemOfCounts } from '../commands/whole-keyspace.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
-import { all, type Task } from '../task.ts';
+import { arrayOf, eachElement, errorReply, nextOf } from '../protocol/merge-replies.ts';
+import { COUNT_COMMANDS, problemOfCounts } from '../protocol/whole-keyspace.ts';
+import { ByteBuffer, encodeTexts } from '../runtime/byte-buffer.ts';
+import { concatBytes, latin1Bytes } from '../runtime/bytes.ts';
+import { all, type Task } from '../runtime/task.ts';
 import { StepFlag, type Steps } from './steps.ts';
 import type { Watch } from './watch.ts';
 

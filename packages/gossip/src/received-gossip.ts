@@ -3,12 +3,12 @@
 
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import { moveNode } from '../addresses/address.ts';
-import type { GossipContext } from '../context.ts';
-import { onEntryAboutSelf } from '../duplicate-id/duplicate-id.ts';
-import { noteHealth, reportCount } from '../failure.ts';
-import { CLOCK_TOLERANCE_MS, KNOWN_NODES_MAX } from '../limits.ts';
-import { onEntryOfSender } from '../links/link-proof.ts';
+import { moveNode } from './addresses/address.ts';
+import { noteHealth, reportCount } from './failure.ts';
+import { onEntryOfSender } from './links/link-proof.ts';
+import { onEntryAboutSelf } from './membership/duplicate-id.ts';
+import type { GossipContext } from './state/context.ts';
+import { CLOCK_TOLERANCE_MS, KNOWN_NODES_MAX } from './state/limits.ts';
 
 const FAILING = NodeFlag.pfail | NodeFlag.fail;
 const NODE_ID = /^[a-z0-9]{40}$/;

@@ -1,4 +1,4 @@
-// The row of PROXY for the table of commands. The command itself is in proxy.ts.
+// The row of PROXY for the table of commands. The command itself is in commands/proxy.ts.
 
 import type { CommandFacts } from '@slotmesh/command-table';
 

@@ -13,6 +13,7 @@ import {
   StatusBit,
   type Topology,
 } from '@slotmesh/topology';
+import { Blacklist } from './blacklist.ts';
 import type {
   GossipEffect,
   GossipFacts,
@@ -21,17 +22,16 @@ import type {
   GossipOptions,
   ShareEntry,
 } from './contract.ts';
-import { DuplicateIdState } from './duplicate-id/state.ts';
-import { type VotesAgainstUs, VoteWatch } from './lease/votes-against-us.ts';
-import { HeldMessages } from './links/held-messages.ts';
-import { isInbound, LinkTable } from './links/link-table.ts';
-import { PeerProofs } from './links/peer-proofs.ts';
-import { Refusals } from './links/refusals.ts';
-import { Blacklist } from './membership/blacklist.ts';
-import { EntryCache } from './messages/entry-cache.ts';
-import { GossipTargets, RowBuffer } from './messages/gossip-targets.ts';
-import { type IgnoredReason, MessageCounts } from './messages/message-counts.ts';
-import { SavedClaim } from './slots/saved-claim.ts';
+import { DuplicateIdState } from './duplicates.ts';
+import { EntryCache } from './entry-cache.ts';
+import { GossipTargets, RowBuffer } from './gossip-targets.ts';
+import { HeldMessages } from './held-messages.ts';
+import { isInbound, LinkTable } from './link-table.ts';
+import { type IgnoredReason, MessageCounts } from './message-counts.ts';
+import { PeerProofs } from './peer-proofs.ts';
+import { Refusals } from './refusals.ts';
+import { SavedClaim } from './saved-claim.ts';
+import { type VotesAgainstUs, VoteWatch } from './votes-against-us.ts';
 
 /** What {@link Gossip.settle} has to do at the end of a batch. */
 export interface Dirty {

@@ -2,8 +2,8 @@
 
 import { latin1, type Reply, ReplyDecoder, ReplyWriter } from '@slotmesh/resp';
 import { RawReplies } from '@slotmesh/router';
-import { ByteBuffer } from '../byte-buffer.ts';
-import { concatBytes, latin1Bytes } from '../bytes.ts';
+import { ByteBuffer } from '../runtime/byte-buffer.ts';
+import { concatBytes, latin1Bytes } from '../runtime/bytes.ts';
 
 const MINUS = 0x2d;
 const DOLLAR = 0x24;

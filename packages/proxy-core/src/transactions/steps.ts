@@ -4,8 +4,8 @@ import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { type Hazard, isRepeatable } from '@slotmesh/router';
 import { hazardOf } from '@slotmesh/router/internal';
-import { ByteBuffer } from '../byte-buffer.ts';
-import { decodeArguments } from '../commands/arguments.ts';
+import { decodeArguments } from '../protocol/arguments.ts';
+import { ByteBuffer } from '../runtime/byte-buffer.ts';
 
 /** What is known of a step. */
 export const StepFlag = {

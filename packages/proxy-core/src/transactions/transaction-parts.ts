@@ -3,7 +3,7 @@
 // The first part has the steps up to the first one in another slot, and all steps of the lead slot. Of the other steps, neighbours in
 // one slot form a part. A step without keys joins the part that precedes it, or else the one that follows.
 
-import { Steps } from '../clients/steps.ts';
+import { Steps } from './steps.ts';
 
 /** Steps that one node executes atomically. */
 export interface Part {

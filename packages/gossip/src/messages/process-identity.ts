@@ -3,7 +3,7 @@
 
 import type { GossipEntry } from '@slotmesh/cluster-bus';
 import type { NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 import { addressEntry } from './sightings.ts';
 
 /** Created when the process starts; never saved. */

@@ -4,7 +4,7 @@
 
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import type { NodeAddress, NodeIndex } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 
 /** Remembers the former address of a member that has moved. */
 export function noteMove(context: GossipContext, node: NodeIndex, former: NodeAddress): void {

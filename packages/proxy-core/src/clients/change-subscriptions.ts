@@ -1,13 +1,13 @@
 // Executes SUBSCRIBE, UNSUBSCRIBE and their relatives, and writes the replies: one for each name.
 
 import type { Arguments } from '@slotmesh/resp';
-import { ByteBuffer } from '../byte-buffer.ts';
-import { latin1Bytes } from '../bytes.ts';
-import { errorReply } from '../commands/merge-replies.ts';
 import type { SubscriptionRule } from '../commands/rule.ts';
-import type { Task } from '../task.ts';
-import { keyOf, kindOfKey, nameOfKey, PREFIXES } from './subscription.ts';
-import type { Subscriptions } from './subscriptions.ts';
+import { errorReply } from '../protocol/merge-replies.ts';
+import { keyOf, kindOfKey, nameOfKey, PREFIXES } from '../pubsub/subscription.ts';
+import type { Subscriptions } from '../pubsub/subscriptions.ts';
+import { ByteBuffer } from '../runtime/byte-buffer.ts';
+import { latin1Bytes } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
 
 /** A command that changes subscriptions. */
 export interface Change {

@@ -1,8 +1,8 @@
 // A proxy as its host sees it.
 
-import type { Connection, ConnectionHandler, Log, ProxyHost } from './host.ts';
-import type { ProxyCoreSettings } from './settings/settings.ts';
-import type { Peers } from './workers/peers.ts';
+import type { Connection, ConnectionHandler, Log, ProxyHost } from '../runtime/host.ts';
+import type { Peers } from '../runtime/peers.ts';
+import type { ProxyCoreSettings } from '../settings/settings.ts';
 
 /** What a proxy is made of. */
 export interface ProxyCoreOptions {

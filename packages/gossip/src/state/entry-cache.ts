@@ -10,7 +10,7 @@
 
 import type { GossipEntry } from '@slotmesh/cluster-bus';
 import type { NodeIndex } from '@slotmesh/topology';
-import type { ShareEntry } from '../contract.ts';
+import type { ShareEntry } from './contract.ts';
 
 /** The numbers of a row. */
 const Field = { pingSentS: 0, pongReceivedS: 1, flags: 2 } as const;

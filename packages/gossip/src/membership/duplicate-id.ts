@@ -22,12 +22,12 @@
 import type { GossipEntry, PingMessage } from '@slotmesh/cluster-bus';
 import type { LinkId, NodeAddress, NodeIndex } from '@slotmesh/topology';
 import { announcedAddress, sameAddress } from '../addresses/address.ts';
-import type { GossipContext } from '../context.ts';
-import { DUPLICATE_VALIDITY_MULTIPLIER, SUSPECTS_MAX } from '../limits.ts';
-import { probeForDuplicate } from '../membership/handshake.ts';
-import { identity, isFromThisProcess } from './process-identity.ts';
-import { saysKnownAddress } from './sightings.ts';
-import type { Suspect } from './state.ts';
+import { identity, isFromThisProcess } from '../messages/process-identity.ts';
+import { saysKnownAddress } from '../messages/sightings.ts';
+import type { GossipContext } from '../state/context.ts';
+import type { Suspect } from '../state/duplicates.ts';
+import { DUPLICATE_VALIDITY_MULTIPLIER, SUSPECTS_MAX } from '../state/limits.ts';
+import { probeForDuplicate } from './handshake.ts';
 
 /**
  * Handles a gossip entry about this node itself: the sender has seen this node's id at that

@@ -5,10 +5,10 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type Arguments, type CommandArgument, encodeCommand, latin1 } from '@slotmesh/resp';
-import { startsWith, utf8Text } from '../bytes.ts';
-import type { SessionHost } from '../clients/session-host.ts';
-import type { Sender } from '../clients/slot-transaction.ts';
-import { listArguments, textAt, wordAt } from '../commands/arguments.ts';
+import { callSlot } from '../nodes/call-slot.ts';
+import type { SharedCaller } from '../nodes/caller.ts';
+import { NO_REPLY } from '../nodes/pinned-caller.ts';
+import { listArguments, textAt, wordAt } from '../protocol/arguments.ts';
 import {
   arrayOf,
   errorReply,
@@ -16,11 +16,11 @@ import {
   nullArray,
   stringIn,
   stringReply,
-} from '../commands/merge-replies.ts';
-import { callSlot } from '../nodes/call-slot.ts';
-import type { SharedCaller } from '../nodes/caller.ts';
-import { NO_REPLY } from '../nodes/pinned-caller.ts';
-import { all, type Task, waitFor } from '../task.ts';
+} from '../protocol/merge-replies.ts';
+import { startsWith, utf8Text } from '../runtime/bytes.ts';
+import { all, type Task, waitFor } from '../runtime/task.ts';
+import type { Sender } from '../transactions/slot-transaction.ts';
+import type { SessionHost } from './session-host.ts';
 
 const MINUS = 0x2d;
 const SECONDS = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;

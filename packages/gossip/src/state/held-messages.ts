@@ -3,7 +3,7 @@
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import type { LinkId } from '@slotmesh/topology';
-import { HELD_BYTES_MAX, HELD_PER_LINK_MAX } from '../limits.ts';
+import { HELD_BYTES_MAX, HELD_PER_LINK_MAX } from './limits.ts';
 
 /** Approximate size of a message without its payload. */
 const MESSAGE_BYTES = 2500;

@@ -12,14 +12,14 @@ import {
   type SplitCommand,
   splitCommand,
 } from '@slotmesh/router';
-import { type ClientMemory, offHeapCost } from '../client-memory.ts';
-import { sizeOf, textAt } from '../commands/arguments.ts';
-import { nextOf } from '../commands/merge-replies.ts';
 import type { CommandRule } from '../commands/rule.ts';
-import { problemOfSource } from '../commands/whole-keyspace.ts';
 import { problemInTransaction } from '../cross-slot/databases.ts';
-import { withOptionHint } from '../cross-slot/option-hint.ts';
+import { sizeOf, textAt } from '../protocol/arguments.ts';
+import { nextOf } from '../protocol/merge-replies.ts';
+import { problemOfSource } from '../protocol/whole-keyspace.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
+import { type ClientMemory, offHeapCost } from '../runtime/client-memory.ts';
+import { withOptionHint } from '../settings/option-hint.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { repeatFlagsOf, STEP_BYTES, StepFlag, Steps } from './steps.ts';
 import type { Watch } from './watch.ts';

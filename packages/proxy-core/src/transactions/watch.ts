@@ -4,14 +4,14 @@
 
 import { latin1 } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
-import { encodeTexts } from '../byte-buffer.ts';
-import { latin1Bytes } from '../bytes.ts';
-import type { ClientMemory } from '../client-memory.ts';
-import { nullArray } from '../commands/merge-replies.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { PinnedCaller } from '../nodes/pinned-caller.ts';
-import type { Task } from '../task.ts';
+import { nullArray } from '../protocol/merge-replies.ts';
+import { encodeTexts } from '../runtime/byte-buffer.ts';
+import { latin1Bytes } from '../runtime/bytes.ts';
+import type { ClientMemory } from '../runtime/client-memory.ts';
+import type { Task } from '../runtime/task.ts';
 
 const MINUS = 0x2d;
 const PLUS = 0x2b;

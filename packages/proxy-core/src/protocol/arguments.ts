@@ -7,8 +7,8 @@ import {
   encodedLength,
   writeCommand,
 } from '@slotmesh/resp';
-import { ByteBuffer } from '../byte-buffer.ts';
-import { concatBytes } from '../bytes.ts';
+import { ByteBuffer } from '../runtime/byte-buffer.ts';
+import { concatBytes } from '../runtime/bytes.ts';
 
 /** No more of an argument becomes text, because text is on the heap. */
 export const TEXT_BYTES_MAX: number = 1024 * 1024;

@@ -3,7 +3,7 @@
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
-import type { GossipContext } from '../context.ts';
+import type { GossipContext } from '../state/context.ts';
 
 /** Whether a primary is of the same shard as a node that owned slots, or owns some still. */
 export function isOfSameShard(topology: Topology, node: NodeIndex, primary: NodeIndex): boolean {
