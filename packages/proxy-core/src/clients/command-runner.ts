@@ -4,30 +4,30 @@ import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
+import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
+import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';
+import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
+import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
+import type { Ticket } from '../cross-slot/slot-locks.ts';
 import {
   copyArguments,
   encodeArguments,
   sizeOf,
   TEXT_BYTES_MAX,
   wordAt,
-} from '../commands/arguments.ts';
-import { type Replies, takeAll } from '../commands/merge-replies.ts';
-import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
-import { problemOfSource } from '../commands/whole-keyspace.ts';
-import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';
-import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
-import { withOptionHint } from '../cross-slot/option-hint.ts';
-import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
-import type { Ticket } from '../cross-slot/slot-locks.ts';
-import { isListPop } from '../cross-slot/split-pop.ts';
+} from '../protocol/arguments.ts';
+import { type Replies, takeAll } from '../protocol/merge-replies.ts';
+import { problemOfSource } from '../protocol/whole-keyspace.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
+import { startTask, type Task, waitFor } from '../runtime/task.ts';
+import { withOptionHint } from '../settings/option-hint.ts';
 import { emulatesDatabases } from '../settings/settings.ts';
-import { startTask, type Task, waitFor } from '../task.ts';
 import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
 import { GRANTED_REQUESTS } from './request-window.ts';
+import { isListPop } from './split-pop.ts';
 import { channelsUsedBy, SubscriptionCommands } from './subscription-commands.ts';
 import { Transactions } from './transactions.ts';
 
@@ -119,21 +119,22 @@ export class CommandRunner {
 
   /** Like {@link execute}, while databases are emulated. Gives the keys their prefix. */
   executeInDatabase(args: Arguments, isNew: boolean): void {
-    const { prefixDatabase, proxy, isLoggedIn } = this.#client;
+    const { prefixDatabase, proxy, isLoggedIn, identity } = this.#client;
     const { scripts, cluster } = proxy;
     const prefixed = prefixDatabase === 0 ? args : inDatabase(prefixDatabase, args, cluster.finder);
     if (prefixDatabase !== 0 && isNew && this.#looksUp(args)) return;
     const name = isLoggedIn ? scriptCommandOf(args) : null;
+    const hasLogin = identity.login !== null;
     if (typeof prefixed === 'string') {
       this.#transactions.abort();
       this.#client.fail(prefixed);
     } else if (name === null) this.execute(prefixed, isNew);
-    else if (scripts.knowsDigests(name, prefixed)) {
-      this.execute(scripts.translate(name, prefixed, prefixOf(prefixDatabase)));
+    else if (scripts.isPrepared(name, prefixed, hasLogin)) {
+      this.execute(scripts.translate(name, prefixed, prefixOf(prefixDatabase), hasLogin));
     } else {
       const kept = copyArguments(prefixed);
-      const translated = () => scripts.translate(name, kept, prefixOf(prefixDatabase));
-      this.#executeAfter(scripts.learnDigests(name, kept), translated);
+      const translated = () => scripts.translate(name, kept, prefixOf(prefixDatabase), hasLogin);
+      this.#executeAfter(scripts.prepare(name, kept), translated);
     }
   }
 

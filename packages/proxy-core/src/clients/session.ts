@@ -15,25 +15,25 @@ import {
   UNAUTHENTICATED_COMMAND_LIMITS,
 } from '@slotmesh/resp';
 import type { ReplyPlace } from '@slotmesh/router';
-import { utf8Bytes } from '../bytes.ts';
-import { ClientMemory } from '../client-memory.ts';
-import { copyArguments, sizeOf } from '../commands/arguments.ts';
-import { errorReply, takeAll } from '../commands/merge-replies.ts';
 import type { ReplyMode } from '../commands/rule.ts';
-import type { Connection, ConnectionHandler } from '../host.ts';
 import { OWN_ACCESS } from '../nodes/accesses.ts';
 import { SharedCaller } from '../nodes/caller.ts';
 import type { Login } from '../nodes/greeting.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
-import { BlockPool, Output } from '../output.ts';
+import { copyArguments, sizeOf } from '../protocol/arguments.ts';
+import { errorReply, takeAll } from '../protocol/merge-replies.ts';
 import { UNREAD_MESSAGES_MAX } from '../pubsub/subscription.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
+import { ClientMemory } from '../runtime/client-memory.ts';
+import type { Connection, ConnectionHandler } from '../runtime/host.ts';
+import { BlockPool, Output } from '../runtime/output.ts';
+import { startTask, type Task } from '../runtime/task.ts';
+import type { TurnTask } from '../runtime/turn.ts';
 import { emulatesDatabases, needsLogin } from '../settings/settings.ts';
-import { startTask, type Task } from '../task.ts';
-import type { TurnTask } from '../turn.ts';
-import { Identity, type IdentityClient } from '../users/identity.ts';
 import { Backlog } from './backlog.ts';
 import type { CommandClient } from './command-client.ts';
 import { CommandRunner } from './command-runner.ts';
+import { Identity, type IdentityClient } from './identity.ts';
 import { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -183,6 +183,10 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   logInToNodes(login: Login): Task<string | null> {
     return this.identity.logIn(login);
+  }
+
+  logFailedLogin(userName: string, commandName: string): void {
+    this.identity.logFailedLogin(userName, commandName);
   }
 
   /** The client's commands wait until a node has said which of the names are users. */

@@ -4,14 +4,14 @@ import type { MemoryBudget, Random } from '@slotmesh/machine';
 import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
 import type { GuardedScripts } from '../cross-slot/guarded-scripts.ts';
-import type { Connection, HostTime } from '../host.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Login } from '../nodes/greeting.ts';
+import type { Replies } from '../protocol/merge-replies.ts';
 import type { SubscriptionKind } from '../pubsub/subscription.ts';
+import type { Connection, HostTime } from '../runtime/host.ts';
+import type { Task } from '../runtime/task.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
-import type { Task } from '../task.ts';
 import type { Accounts } from '../users/accounts.ts';
-import type { Replies } from './merge-replies.ts';
 
 /** Which replies a client gets: see CLIENT REPLY. `skip` is for the next reply only. */
 export type ReplyMode = 'on' | 'off' | 'skip';
@@ -44,6 +44,8 @@ export interface Client {
   leave(): void;
   /** Asks a node about a login. If it accepts, the client has the rights of that user. Returns the error, or null. */
   logInToNodes(login: Login): Task<string | null>;
+  /** Adds a login that the proxy itself has refused to ACL LOG. `commandName` is the word that the client sent. */
+  logFailedLogin(userName: string, commandName: string): void;
   /** Asks a node whether the client may select a database. Returns the error, or null. */
   tryDatabase(database: number): Task<string | null>;
   /** Whether it gets nothing but messages, because it has subscriptions and speaks RESP2. */

@@ -1,16 +1,17 @@
 // As which user and in which database one client acts on the nodes.
 
 import type { AclLogEvent } from '@slotmesh/acl';
-import type { Arguments } from '@slotmesh/resp';
+import { type Arguments, latin1 } from '@slotmesh/resp';
 import { lineOf } from '../commands/client.ts';
 import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { Login } from '../nodes/greeting.ts';
 import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
+import { utf8Bytes } from '../runtime/bytes.ts';
+import type { Task } from '../runtime/task.ts';
 import { emulatesDatabases } from '../settings/settings.ts';
-import type { Task } from '../task.ts';
-import { type Account, type AccountClient, NO_ANSWER } from './account.ts';
-import { type Refusal, refusalFor } from './rights.ts';
+import { type Account, type AccountClient, NO_ANSWER } from '../users/account.ts';
+import { type Refusal, refusalFor } from '../users/rights.ts';
 
 /** The default of `acllog-max-len`. */
 const DENIALS_MAX = 128;
@@ -129,11 +130,17 @@ export class Identity implements AccountClient {
     if (denial !== null) this.#log(denial, context, this.#client.userName);
   }
 
+  logFailedLogin(userName: string, commandName: string): void {
+    this.#log({ reason: 'auth', object: commandName }, 'toplevel', userName);
+  }
+
   #log(
     { reason, object }: Pick<AclLogEvent, 'reason' | 'object'>,
     context: AclLogEvent['context'],
-    userName: string,
+    name: string,
   ): void {
+    // The log keeps one character for each byte.
+    const userName = latin1(utf8Bytes(name));
     const { accounts, time } = this.#client.proxy;
     const event = { reason, object, context, userName, clientInfo: lineOf(this.#client) };
     accounts.denials.add(event, time.wallMs(), DENIALS_MAX);
