@@ -13,6 +13,8 @@ interface History {
   readonly parent: Position | null;
   /** With a null `parent`: the position of the data with which it started. */
   readonly data: Position | null;
+  /** It began without a backlog, so writes changed its data while its offset stayed that of its parent. */
+  readonly isUncounted: boolean;
   /** The bytes of the stream in chunks, by chunk number; -1 = no node has received the byte. */
   readonly chunks: Map<number, Int16Array>;
   /** By offset. */
@@ -56,7 +58,8 @@ export class ReplicationHistories implements Observer {
       const { secondId, secondOffset } = replication.facts(0);
       const parent = secondOffset < 0 ? null : { id: secondId, offset: secondOffset - 1 };
       const data = parent === null ? (this.#current.get(node) ?? null) : null;
-      this.#histories.set(id, { parent, data, chunks: new Map(), digests: new Map() });
+      const isUncounted = replication.isPrimary && replication.savedHistory() === null;
+      this.#histories.set(id, { parent, data, isUncounted, chunks: new Map(), digests: new Map() });
     }
     this.#current.set(node, node.position);
   }
@@ -130,7 +133,9 @@ export class ReplicationHistories implements Observer {
 
   /** Records the digest of data at a position. False if data at that position had another digest before. */
   agrees(position: Position, digest: number): boolean {
-    const { id, offset } = this.origin(position);
+    const isUncounted = (one: Position): boolean =>
+      one.offset === position.offset && this.#histories.get(one.id)?.isUncounted === true;
+    const { id, offset } = this.#chain(position).find(isUncounted) ?? this.origin(position);
     const history = this.#histories.get(id);
     return history === undefined || getOrAdd(history.digests, offset, () => digest) === digest;
   }
