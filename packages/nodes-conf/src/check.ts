@@ -7,6 +7,7 @@ import { NodesConfError, type NodesConfErrorCode } from './errors.ts';
 import { checkHandover } from './handovers.ts';
 import { quote } from './labels.ts';
 import { isHost, isNodeId, isPort, type NodesConf, type NodesConfNode } from './nodes-conf.ts';
+import { checkVotes } from './votes.ts';
 
 /** A configuration that did not come from a file: its values, and what holds between its nodes. */
 export function checkConf(conf: NodesConf): void {
@@ -18,6 +19,7 @@ export function checkConf(conf: NodesConf): void {
   if (conf.durable !== undefined) checkDurable(conf.durable);
   if (conf.stoppedAt !== undefined) checkStop(conf.stoppedAt);
   if (conf.starts !== undefined) checkStarts(conf.starts);
+  if (conf.votes !== undefined) checkVotes(conf.votes);
   checkNodes(conf.nodes);
 }
 

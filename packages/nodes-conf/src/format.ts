@@ -36,6 +36,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   if (conf.durable !== undefined) fields.push(VARS.durable, conf.durable);
   if (conf.stoppedAt !== undefined) fields.push(VARS.stoppedAt, conf.stoppedAt);
   if (conf.starts !== undefined) fields.push(VARS.starts, conf.starts);
+  if (conf.votes !== undefined) fields.push(VARS.votes, conf.votes);
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));
   return fields.join(' ');
 }

@@ -21,13 +21,14 @@ export interface NodesConfJson {
   readonly durable?: string;
   readonly stoppedAt?: string;
   readonly starts?: string;
+  readonly votes?: string;
 }
 
 /** The configuration as a value that JSON can hold. */
 export function nodesConfToJson(conf: NodesConf): NodesConfJson {
   if (!Array.isArray(conf?.nodes)) throw wrongType('a configuration', 'a NodesConf', conf);
   const nodes = conf.nodes.map((node) => ({ ...node, slots: node.slots.toString() }));
-  const { currentEpoch, lastVoteEpoch, wasReset, durable, stoppedAt, starts } = conf;
+  const { currentEpoch, lastVoteEpoch, wasReset, durable, stoppedAt, starts, votes } = conf;
   const handovers = conf.handovers?.map((one) => ({ ...one, slots: one.slots.toString() }));
   return {
     nodes,
@@ -38,6 +39,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     ...(durable && { durable }),
     ...(stoppedAt && { stoppedAt }),
     ...(starts && { starts }),
+    ...(votes && { votes }),
   };
 }
 
@@ -58,6 +60,7 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     ...(fields.has('durable') && { durable: text(fields.get('durable'), 'durable') }),
     ...(fields.has('stoppedAt') && { stoppedAt: text(fields.get('stoppedAt'), 'stoppedAt') }),
     ...(fields.has('starts') && { starts: text(fields.get('starts'), 'starts') }),
+    ...(fields.has('votes') && { votes: text(fields.get('votes'), 'votes') }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);

@@ -24,6 +24,8 @@ export interface NodesConf {
   readonly stoppedAt?: string;
   /** The replication positions that a primary has loaded at its latest starts, as one word that the server reads. */
   readonly starts?: string;
+  /** This node's votes against primaries that still have slots: `<node id>/<epoch>`, joined by `;`. */
+  readonly votes?: string;
 }
 
 /** A slot on its way to or from another node. */

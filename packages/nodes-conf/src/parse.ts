@@ -14,6 +14,7 @@ import {
   type NodesConf,
   parseDecimal,
 } from './nodes-conf.ts';
+import { checkVotes } from './votes.ts';
 
 /** Names of pairs on the `vars` line; those that only we know are skipped by other servers. */
 export const VARS = {
@@ -24,6 +25,7 @@ export const VARS = {
   durable: 'slotmesh-durable',
   stoppedAt: 'slotmesh-stopped',
   starts: 'slotmesh-starts',
+  votes: 'slotmesh-votes',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -164,6 +166,7 @@ export function readVars(
   const durable = vars.get(VARS.durable);
   const stoppedAt = vars.get(VARS.stoppedAt);
   const starts = vars.get(VARS.starts);
+  const votes = vars.get(VARS.votes);
   return {
     currentEpoch,
     lastVoteEpoch,
@@ -172,6 +175,7 @@ export function readVars(
     ...(durable !== undefined && { durable: checkDurable(durable, line) }),
     ...(stoppedAt !== undefined && { stoppedAt: checkStop(stoppedAt, line) }),
     ...(starts !== undefined && { starts: checkStarts(starts, line) }),
+    ...(votes !== undefined && { votes: checkVotes(votes, line) }),
   };
 }
 

@@ -21,6 +21,7 @@ import {
   type NodesConfNode,
   type OpenSlot,
 } from './nodes-conf.ts';
+import { formatVotes, restoreVotes } from './votes.ts';
 
 /** What is needed to make a table from a configuration. */
 export interface ToTopologyOptions {
@@ -44,6 +45,7 @@ export function toTopology(conf: NodesConf, options: ToTopologyOptions): Topolog
   topology.hasVoteMemory = conf.lastVoteEpoch !== null;
   topology.wasReset = conf.wasReset ?? false;
   topology.handovers = conf.handovers ?? [];
+  if (conf.votes !== undefined) restoreVotes(topology, conf.votes);
   return topology;
 }
 
@@ -123,12 +125,14 @@ export function fromTopology(topology: DurableTable, options: FromTopologyOption
   const lastVoteEpoch =
     (options.hasVoteMemory ?? topology.hasVoteMemory) ? topology.lastVoteEpoch : null;
   const { currentEpoch, wasReset, handovers = [] } = topology;
+  const votes = formatVotes(topology);
   return {
     nodes,
     currentEpoch,
     lastVoteEpoch,
     ...(wasReset && { wasReset }),
     ...(handovers.length > 0 && { handovers }),
+    ...(votes !== '' && { votes }),
   };
 }
 

@@ -30,6 +30,7 @@ export interface DurableTable {
   slotsOf(node: NodeIndex): SlotSet;
   primaryOf(node: NodeIndex): NodeIndex;
   configEpochOf(node: NodeIndex): number;
+  votedEpoch?(primary: NodeIndex): number;
   pingSentMs(node: NodeIndex): number;
   pongReceivedMs(node: NodeIndex): number;
   hasStatus(node: NodeIndex, bit: number): boolean;
@@ -57,6 +58,7 @@ export class TopologyImage implements DurableTable {
   readonly #status: Uint16Array;
   readonly #primary: Int32Array;
   readonly #configEpochs: Float64Array;
+  readonly #votedEpochs: Float64Array;
   readonly #hot: Float64Array;
 
   constructor(table: DurableTable, columns: NodeColumns) {
@@ -77,6 +79,7 @@ export class TopologyImage implements DurableTable {
     this.#status = columns.status.slice(0, limit);
     this.#primary = columns.primary.slice(0, limit);
     this.#configEpochs = columns.configEpoch.slice(0, limit);
+    this.#votedEpochs = columns.votedEpoch.slice(0, limit);
     this.#hot = columns.hot.slice(0, limit * HOT_FIELDS);
   }
 
@@ -112,6 +115,10 @@ export class TopologyImage implements DurableTable {
 
   configEpochOf(node: NodeIndex): number {
     return this.#configEpochs[node];
+  }
+
+  votedEpoch(primary: NodeIndex): number {
+    return this.#votedEpochs[primary];
   }
 
   pingSentMs(node: NodeIndex): number {

@@ -58,7 +58,7 @@ export class NodeTimes {
     return this.#columns.votedMs[primary];
   }
 
-  /** The epoch of that vote; 0 = none since the start. */
+  /** The epoch of the last such vote; 0 = none. It outlasts a restart while the primary has slots. */
   votedEpoch(primary: NodeIndex): number {
     return this.#columns.votedEpoch[primary];
   }
