@@ -34,6 +34,7 @@ import type {
 } from './contract.ts';
 import { clusterDefaults } from './contract.ts';
 import { FailoverSink } from './failover-sink.ts';
+import { LateResume } from './late-resume.ts';
 import { Lease } from './lease.ts';
 import { comparisonWaitMs, findStrayKeys, mayHaveReplicas, recoveryWaitMs } from './loaded-data.ts';
 import { Operator } from './operator.ts';
@@ -81,6 +82,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   readonly #facts: Required<LocalFacts>;
   readonly #clusterState: ClusterState;
   readonly #lease: Lease;
+  readonly #lateResume: LateResume;
   readonly #operator: Operator;
   readonly #slotChanges: SlotChanges;
   #options: ClusterOptions;
@@ -115,6 +117,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#failoverSink = new FailoverSink(this.#gossip);
     this.#clusterState = new ClusterState(nowMs, topology);
     this.#lease = new Lease(topology, this.#gossip);
+    this.#lateResume = new LateResume(this.#gossip, this.#failover, this.#lease);
     const operatorParts = {
       topology,
       facts,
@@ -187,7 +190,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     // Commands may run before the batch ends, and the voters may have changed.
     if (this.#gossip.isStateDirty) this.#lease.invalidate();
     if (input.kind !== 'tick') return;
-    this.#failover.step(nowMs, input, sink);
+    const mayBeReplaced = this.#needsLease && this.#failover.isPaused;
+    this.#failover.step(nowMs, input, mayBeReplaced ? this.#lateResume.holding(nowMs, sink) : sink);
     this.#finishImports(nowMs, effects);
     this.#isStateCheckDue = true;
     if (this.#gossip.stalledUntilMs === this.#stalledUntilMs) return;
@@ -221,6 +225,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
       this.#updateState(nowMs, effects);
     }
     this.#gossip.settle(nowMs, effects);
+    this.#lateResume.settle(nowMs, effects);
   }
 
   #updateState(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {

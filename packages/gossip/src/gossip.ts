@@ -103,6 +103,12 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     return this.#ticker.stalledUntilMs;
   }
 
+  /** Closes the write lease until the voters have answered new PINGs. @internal */
+  discardAnswers(nowMs: Millis): void {
+    this.#ticker.stalledUntilMs = nowMs;
+    this.#ticker.answersNeededMs = nowMs;
+  }
+
   /** Whether this process seems to be paused, or to have just resumed, at `nowMs`. */
   isStalled(nowMs: Millis): boolean {
     const { stallGuard, nodeTimeoutMs } = this.options;

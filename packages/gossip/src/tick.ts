@@ -48,6 +48,8 @@ export class Ticker {
    * since.
    */
   stalledUntilMs = 0;
+  /** Voters are pinged until they have answered a PING of this time or later. */
+  answersNeededMs = 0;
   /** Time since the last tick in which the process is known to have run. */
   workedMs = 0;
   /**
@@ -102,6 +104,13 @@ export class Ticker {
     this.workedMs = 0;
     if (gapMs <= limitMs) return false;
     this.#resumedMs = nowMs;
+    // Its replicas only seem silent. If it gave up now, they would lose their data.
+    if (context.hasSteppedDown) {
+      context.steppedDownUntilMs = Math.max(
+        context.steppedDownUntilMs,
+        nowMs + options.nodeTimeoutMs,
+      );
+    }
     if (options.stallGuard && wasAbsent) this.stalledUntilMs = nowMs;
     // Another process may have been started in its place during the pause.
     if (gapMs > options.nodeTimeoutMs) context.duplicates.sinceMs = nowMs;
@@ -175,7 +184,8 @@ export class Ticker {
       if (topology.pingSentMs(node) === 0 && silentMs <= silentMsMax && leasePingMs === 0) continue;
       // After a pause its answers may be unread.
       if (!isStalled) recycleLink(context, node);
-      if (pingIfDue(context, node, leasePingMs, isStalled)) continue;
+      const isUrgent = isStalled || topology.pingAnsweredMs(node) < this.answersNeededMs;
+      if (pingIfDue(context, node, leasePingMs, isUrgent)) continue;
       if (!isStalled) detectPfail(context, node);
     }
   }
@@ -212,7 +222,7 @@ function pingIfDue(
   context: GossipContext,
   node: NodeIndex,
   leasePingMs: number,
-  isStalled: boolean,
+  isUrgent: boolean,
 ): boolean {
   const { topology, links, options, nowMs } = context;
   const link: LinkId = topology.outboundLink(node);
@@ -223,7 +233,7 @@ function pingIfDue(
     const answeredMs = topology.pingAnsweredMs(node);
     // The voters have to hear of an election soon: see succession.ts.
     const isNews = topology.succession !== null && answeredMs < topology.succession.sinceMs;
-    isDue = isStalled || isNews || nowMs - answeredMs >= leasePingMs;
+    isDue = isUrgent || isNews || nowMs - answeredMs >= leasePingMs;
   }
   if (!isDue || !links.isUp(link)) return false;
   sendPing(context, link, 'ping');

@@ -282,6 +282,18 @@ describe('a primary that has stepped down', () => {
     expect(bench.gossip.hasSteppedDown).toBe(false);
   });
 
+  it('does not give up right after a pause, when the messages of its replicas are unread', () => {
+    const bench = new Bench();
+    bench.topology.assignSlots(SlotSet.of(1), bench.topology.self);
+    const { nodeTimeoutMs } = bench.gossip.options;
+    bench.gossip.stepDown(bench.nowMs, bench.nowMs + 1000, { push: () => 0 });
+    bench.nowMs += 2 * nodeTimeoutMs;
+    bench.run(100);
+    expect(bench.gossip.hasSteppedDown).toBe(true);
+    bench.run(nodeTimeoutMs + 1100);
+    expect(bench.gossip.hasSteppedDown).toBe(false);
+  });
+
   it('does not resolve a collision of config epochs until it is a primary with data again', () => {
     const bench = new Bench();
     const { topology } = bench;
