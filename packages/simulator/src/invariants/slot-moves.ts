@@ -192,10 +192,11 @@ class View {
     this.#dropped.set(id, { owned, announced: slots, dropped: owned.difference(slots) });
   }
 
-  /** After a message. Does nothing if the message was no announcement, and no slot is imported. */
+  /** After a message. Does nothing if the message was no announcement, no slot is imported, and the node follows the same primary. */
   judgeClaim(): Verdict {
     this.#countHeld();
-    return this.#claim !== null || this.#imported.count > 0 ? this.judge() : null;
+    const hasMoved = this.#primary !== idOfPrimary(this.#node);
+    return this.#claim !== null || this.#imported.count > 0 || hasMoved ? this.judge() : null;
   }
 
   /** Looks for a reason for each slot that has another owner than before. */
