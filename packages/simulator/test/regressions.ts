@@ -162,6 +162,16 @@ const FALSE_ALARMS: readonly Regression[] = [
     settings: { judge: 'nodes', configured: true },
     what: 'C3: a lost removal counted as kept again, because a primary without its data lacked the key',
   },
+  {
+    seed: 83_000_132,
+    settings: { judge: 'nodes', configured: true, faultyMs: 20_000 },
+    what: 'A12: a replica was promoted without a backlog, and saved uncounted writes at the offset of its former history',
+  },
+  {
+    seed: 85_000_122,
+    settings: { judge: 'durable', configured: true },
+    what: 'A6: a member followed its leader and replaced it between two scans of its table',
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = [...BUGS, ...FALSE_ALARMS];
