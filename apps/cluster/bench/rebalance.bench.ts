@@ -6,19 +6,19 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { ratio, table } from '../../../scripts/bench-kit.ts';
+import { clientLibraries } from '../../../scripts/testing/clients/cluster-clients.ts';
+import { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
+import { Writer } from '../../../scripts/testing/clients/writer.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { runTool } from '../../../scripts/testing/redis-server.ts';
-import { clientLibraries } from '../../node/test/interop/support/cluster-clients.ts';
-import { nodeOn } from '../../node/test/interop/support/cluster-view.ts';
-import { Fleet } from '../../node/test/interop/support/fleet.ts';
-import { RespConnection } from '../../node/test/interop/support/resp-connection.ts';
+import { nodeOn } from '../../../scripts/testing/servers/cluster-view.ts';
+import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
 import {
   PATIENT,
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
-} from '../../node/test/interop/support/server-process.ts';
-import { Writer } from '../../node/test/interop/support/writer.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 
 const bin = fileURLToPath(new URL('../bin/slotmesh-cluster', import.meta.url));
 const VALUE = 'x'.repeat(100);

@@ -6,21 +6,21 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { describeWithRedis, runTool } from '../../../scripts/testing/real-redis.ts';
 import {
   type ClusterClient,
   clientLibraries,
-} from '../../node/test/interop/support/cluster-clients.ts';
-import { nodeOn } from '../../node/test/interop/support/cluster-view.ts';
-import { Fleet, formCluster, untilAgreed } from '../../node/test/interop/support/fleet.ts';
+} from '../../../scripts/testing/clients/cluster-clients.ts';
+import { cluster } from '../../../scripts/testing/clients/redis-cli.ts';
+import { Writer } from '../../../scripts/testing/clients/writer.ts';
+import { describeWithRedis, runTool } from '../../../scripts/testing/real-redis.ts';
+import { nodeOn } from '../../../scripts/testing/servers/cluster-view.ts';
+import { Fleet, formCluster, untilAgreed } from '../../../scripts/testing/servers/fleet.ts';
 import {
   PATIENT,
   redisServer,
   type ServerProcess,
   slotmeshNode,
-} from '../../node/test/interop/support/server-process.ts';
-import { cluster } from '../../node/test/interop/support/tools.ts';
-import { Writer } from '../../node/test/interop/support/writer.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 
 const bin = fileURLToPath(new URL('../bin/slotmesh-cluster', import.meta.url));
 /** Pairs of keys in 32 slots all over the cluster are written meanwhile. */

@@ -7,14 +7,14 @@ import { describeIfInstalled } from '../../../scripts/testing/installed.ts';
 import { NEWER_SERVERS, REDIS_8, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { Fleet } from '../../node/test/interop/support/fleet.ts';
+import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
 import {
   slotmeshNode as ours,
   PATIENT,
   redisServer as redis7,
   type ServerKind,
   type ServerProcess,
-} from '../../node/test/interop/support/server-process.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 import { execute } from '../src/main.ts';
 
 const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";

@@ -2,8 +2,8 @@
 
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import { slotmeshNode } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
+import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { MockCluster } from '../test/browser/support/mock-cluster.ts';
 import { startMockServer } from '../test/browser/support/mock-server.ts';
 import { launchBrowser, openTab, WAIT_MS } from '../test/browser/support/tab.ts';

@@ -4,12 +4,12 @@
 
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { PacedLoad, WRITES_PER_SECOND } from '../../../scripts/bench/paced-load.ts';
+import { cpuMicroseconds, fill } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { NEWER_SERVERS } from '../../../scripts/testing/newer-servers.ts';
-import { PacedLoad, WRITES_PER_SECOND } from '../../node/bench/support/paced-load.ts';
-import { cpuMicroseconds, fill } from '../../node/bench/support/pair.ts';
-import { Fleet, formClusterByHand } from '../../node/test/interop/support/fleet.ts';
-import { type ServerKind, slotmeshNode } from '../../node/test/interop/support/server-process.ts';
+import { Fleet, formClusterByHand } from '../../../scripts/testing/servers/fleet.ts';
+import { type ServerKind, slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { startDashboard } from '../src/index.ts';
 import { Viewer } from '../test/support/viewer.ts';
 

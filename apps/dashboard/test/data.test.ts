@@ -3,7 +3,7 @@
 import { COMMANDS, CommandTable } from '@slotmesh/command-table';
 import { startCluster } from 'slotmesh/testing';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { patternOf, textOf, wordOf } from '../page/model/bytes.ts';
 import { ClippingReader } from '../src/data/clipping-reader.ts';
 import { rightOf } from '../src/data/command-rights.ts';

@@ -3,15 +3,15 @@
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { HEAT_CELL_SLOTS } from '@slotmesh/observer';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { Fleet, follow, introduce } from '../../node/test/interop/support/fleet.ts';
+import { Fleet, follow, introduce } from '../../../scripts/testing/servers/fleet.ts';
 import {
   redisServer,
   type ServerKind,
   slotmeshNode,
-} from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 import { startDashboard } from '../src/index.ts';
 import { Viewer } from './support/viewer.ts';
 

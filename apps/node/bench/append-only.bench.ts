@@ -5,14 +5,17 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { PacedLoad, WRITES_PER_SECOND } from '../../../scripts/bench/paced-load.ts';
+import { benchmark, fill, withServers } from '../../../scripts/bench/peers.ts';
 import { median, table } from '../../../scripts/bench-kit.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
-import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
-import { eventually } from '../test/interop/support/wait.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../scripts/testing/servers/server-process.ts';
 import { MemoryWatch } from './support/memory-watch.ts';
-import { PacedLoad, WRITES_PER_SECOND } from './support/paced-load.ts';
-import { benchmark, fill, withServers } from './support/pair.ts';
 import { SLOW_FLAG, withSlowFsync } from './support/slow-fsync.ts';
 import type { Stalls } from './support/stall-probe.ts';
 import { startProbe } from './support/start-probe.ts';

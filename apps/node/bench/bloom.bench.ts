@@ -1,10 +1,10 @@
 // Bloom filters: CPU time of the node's process per command. If the environment variable REDISBLOOM is the path of redisbloom.so, Redis 8
 // with that module takes turns with it.
 
+import { benchmark, cpuMicroseconds } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { REDIS_8 } from '../../../scripts/testing/newer-servers.ts';
-import { ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
-import { benchmark, cpuMicroseconds } from './support/pair.ts';
+import { ServerProcess, slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 
 const ROUNDS = 5;
 const WARM_UP_ROUNDS = 2;

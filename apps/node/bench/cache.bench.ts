@@ -4,13 +4,16 @@
 
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { cpuSeconds, residentBytes } from '../../../scripts/bench/peers.ts';
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { type Reply, RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
 import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { Fleet } from '../test/interop/support/fleet.ts';
-import { type Reply, RespConnection } from '../test/interop/support/resp-connection.ts';
-import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
+import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../scripts/testing/servers/server-process.ts';
 import { CacheWorkload, type Item, KINDS, kindOf } from './support/cache-workload.ts';
-import { cpuSeconds, residentBytes } from './support/pair.ts';
 
 const MIB: number = 2 ** 20;
 /** The targets: resident memory above an idle node's as a multiple of `maxmemory`, and percentage points below Valkey's hit rate. */

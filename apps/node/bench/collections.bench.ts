@@ -1,8 +1,8 @@
 // Commands on collections through a socket: our node against Valkey, under the same redis-benchmark.
 
+import { residentBytes, withPair } from '../../../scripts/bench/peers.ts';
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { compareLoad, type Load } from './support/compare-loads.ts';
-import { residentBytes, withPair } from './support/pair.ts';
 
 const PIPELINE = 100;
 const VALUE = 'x'.repeat(32);

@@ -1,11 +1,11 @@
 // What durable writes cost: SETs of 50 clients at a primary with two replicas. Ours with the mode and without it, and Valkey 9.1 with
 // WAIT after each write. redis-benchmark cannot send that, so all get the same load from this process.
 
+import { open, SetBatch } from '../../../scripts/bench/peers.ts';
 import { median, ratio, table } from '../../../scripts/bench-kit.ts';
 import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { slotmeshNode } from '../test/interop/support/server-process.ts';
-import { ReplicaCluster } from '../test/support/replicas/replica-cluster.ts';
-import { open, SetBatch } from './support/pair.ts';
+import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { inTurn } from './support/replicated.ts';
 
 const REPLICAS = 2;

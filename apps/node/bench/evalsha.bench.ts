@@ -2,11 +2,11 @@
 // those of the installed package. redis-benchmark.bench.ts has a script with one GET.
 
 import { encodeCommand } from '@slotmesh/resp';
+import { cpuMicroseconds, type Pair, withPair } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import { type Reply, RespConnection } from '../test/interop/support/resp-connection.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
+import { type Reply, RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { type JobCommands, recordJobCommands, type Word } from './support/bullmq-commands.ts';
-import { cpuMicroseconds, type Pair, withPair } from './support/pair.ts';
 
 const CONNECTIONS = 50;
 const PIPELINE = 16;

@@ -3,7 +3,7 @@
 
 import { seededRandom } from '@slotmesh/machine';
 import { median, table } from '../../../scripts/bench-kit.ts';
-import { ReplicaCluster } from '../test/support/replicas/replica-cluster.ts';
+import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
 import { killPrimary } from '../test/support/replicas/trials/killed-primary.ts';
 import { ELECTIONS, inTurn, type Variant } from './support/replicated.ts';
 

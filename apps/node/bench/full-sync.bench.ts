@@ -3,15 +3,15 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { PacedLoad, WRITES_PER_SECOND } from '../../../scripts/bench/paced-load.ts';
+import { fill, keyName } from '../../../scripts/bench/peers.ts';
 import { median, table } from '../../../scripts/bench-kit.ts';
-import { clusterNodes } from '../test/interop/support/cluster-view.ts';
-import { Fleet } from '../test/interop/support/fleet.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
-import { eventually } from '../test/interop/support/wait.ts';
-import { replicationState } from '../test/support/replicas/replication-state.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
+import { clusterNodes } from '../../../scripts/testing/servers/cluster-view.ts';
+import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
+import { replicationState } from '../../../scripts/testing/servers/replication-state.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { type MemoryPeak, MemoryWatch } from './support/memory-watch.ts';
-import { PacedLoad, WRITES_PER_SECOND } from './support/paced-load.ts';
-import { fill, keyName } from './support/pair.ts';
 import { inTurn, REPLICATED, type Variant } from './support/replicated.ts';
 import type { Stalls } from './support/stall-probe.ts';
 import { startProbe } from './support/start-probe.ts';

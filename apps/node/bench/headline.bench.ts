@@ -1,11 +1,14 @@
 // What users notice first, beside Valkey 9.1 and Redis 8.8: CPU time at a steady load and at full load, the time of a restart and of a
 // save, and memory. `--only=steady,full,files` chooses among the three parts.
 
+import { cpuMicroseconds, residentBytes, withServers } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { ensureNewerServers, REDIS_8, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../scripts/testing/servers/server-process.ts';
 import { run as fullLoad } from './redis-benchmark.bench.ts';
-import { cpuMicroseconds, residentBytes, withServers } from './support/pair.ts';
 import { fillWithSampleData } from './support/sample-data.ts';
 import { SteadyLoad } from './support/steady-load.ts';
 

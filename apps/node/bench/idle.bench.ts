@@ -4,13 +4,13 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { cpuSeconds, residentBytes } from '../../../scripts/bench/peers.ts';
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { runRedisCli } from '../../../scripts/testing/redis-server.ts';
-import { clusterInfo } from '../test/interop/support/cluster-view.ts';
-import { Fleet } from '../test/interop/support/fleet.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
-import { eventually } from '../test/interop/support/wait.ts';
-import { cpuSeconds, residentBytes } from './support/pair.ts';
+import { clusterInfo } from '../../../scripts/testing/servers/cluster-view.ts';
+import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { REPLICATED, type Variant } from './support/replicated.ts';
 
 const NODES = 6;

@@ -1,14 +1,17 @@
 // What `io-threads 2` takes from the main thread, and what it adds in all: CPU time per GET of 50 clients without a pipeline.
 
-import { median, table } from '../../../scripts/bench-kit.ts';
-import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
 import {
   benchmark,
   cpuMicroseconds,
   fill,
   threadMicroseconds,
   withServers,
-} from './support/pair.ts';
+} from '../../../scripts/bench/peers.ts';
+import { median, table } from '../../../scripts/bench-kit.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../scripts/testing/servers/server-process.ts';
 
 const KEYS = 100_000;
 const REQUESTS = 100_000;

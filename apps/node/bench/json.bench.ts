@@ -2,11 +2,14 @@
 // module; without it only our node runs. `--only=SET,memory` chooses rows.
 
 import { encodeCommand } from '@slotmesh/resp';
+import { cpuMicroseconds, keyName, withServers } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
 import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { RespConnection } from '../test/interop/support/resp-connection.ts';
-import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
-import { cpuMicroseconds, keyName, withServers } from './support/pair.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../scripts/testing/servers/server-process.ts';
 
 const CONNECTIONS = 50;
 const PIPELINE = 16;

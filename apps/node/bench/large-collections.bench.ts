@@ -5,8 +5,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
-import type { RespConnection } from '../test/interop/support/resp-connection.ts';
-import { eventually } from '../test/interop/support/wait.ts';
+import type { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { MemoryWatch } from './support/memory-watch.ts';
 import { giveWay, WatchedNode } from './support/watched-node.ts';
 

@@ -3,9 +3,9 @@
 // the requests that came meanwhile.
 
 import type { Socket } from 'node:net';
+import { fill, keyName, open, SetBatch, withPair } from '../../../scripts/bench/peers.ts';
 import { median, table } from '../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
-import { fill, keyName, open, SetBatch, withPair } from './support/pair.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 
 const CONNECTIONS = 20;
 const VALUE_BYTES = 64;

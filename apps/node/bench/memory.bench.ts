@@ -3,9 +3,6 @@
 
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
-import { eventually } from '../test/interop/support/wait.ts';
 import {
   benchmark,
   fill,
@@ -14,7 +11,10 @@ import {
   type Pair,
   residentBytes,
   withPair,
-} from './support/pair.ts';
+} from '../../../scripts/bench/peers.ts';
+import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 
 const VALUE_BYTES = 64;
 /** Connections that are opened at the same time: servers accept from a queue of limited length. */

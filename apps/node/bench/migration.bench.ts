@@ -3,16 +3,16 @@
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { ratio, table } from '../../../scripts/bench-kit.ts';
+import { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { runRedisCli } from '../../../scripts/testing/redis-server.ts';
-import { Fleet, formCluster } from '../test/interop/support/fleet.ts';
-import { RespConnection } from '../test/interop/support/resp-connection.ts';
+import { Fleet, formCluster } from '../../../scripts/testing/servers/fleet.ts';
 import {
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
-} from '../test/interop/support/server-process.ts';
-import { eventually } from '../test/interop/support/wait.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 
 const VALUE = 'x'.repeat(100);
 const KEYS_PER_SLOT = 500;

@@ -2,9 +2,9 @@
 // Nothing can be compared here: redis-server has no such loop to ask. The first writes have a row of their own: they run
 // in V8's interpreter, and what follows waits for its compiler.
 
+import { pump, SetBatch } from '../../../scripts/bench/peers.ts';
 import { table } from '../../../scripts/bench-kit.ts';
-import { eventually } from '../test/interop/support/wait.ts';
-import { pump, SetBatch } from './support/pair.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { giveWay, type Pauses, WatchedNode } from './support/watched-node.ts';
 
 const VALUE_BYTES = 64;

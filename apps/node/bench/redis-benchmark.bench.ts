@@ -5,10 +5,19 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
+import {
+  benchmark,
+  cpuMicroseconds,
+  fill,
+  keyName,
+  withServers,
+} from '../../../scripts/bench/peers.ts';
 import { median } from '../../../scripts/bench-kit.ts';
 import { ensureNewerServers, REDIS_8, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
-import { benchmark, cpuMicroseconds, fill, keyName, withServers } from './support/pair.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../scripts/testing/servers/server-process.ts';
 
 const PEERS = [VALKEY_9, REDIS_8];
 const CONNECTIONS = 50;

@@ -3,13 +3,22 @@
 // `--only=keys,clients,nodes` chooses among the three parts.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import {
+  benchmark,
+  cpuMicroseconds,
+  fill,
+  residentBytes,
+  withServers,
+} from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
+import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../scripts/testing/servers/server-process.ts';
 import { formCluster } from '../src/forming/form-cluster.ts';
-import { Fleet } from '../test/interop/support/fleet.ts';
-import { RespConnection } from '../test/interop/support/resp-connection.ts';
-import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
-import { eventually } from '../test/interop/support/wait.ts';
-import { benchmark, cpuMicroseconds, fill, residentBytes, withServers } from './support/pair.ts';
 
 const FACTOR = 10;
 const VALUE_BYTES = 64;

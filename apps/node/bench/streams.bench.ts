@@ -1,9 +1,9 @@
 // Commands on one long stream through a socket: our node against Valkey, each under the same redis-benchmark. What counts is the CPU
 // that the server's process spends on a command, and the memory that a stream takes.
 
+import { benchmark, type Pair, withPair } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
-import { benchmark, type Pair, withPair } from './support/pair.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 
 const CONNECTIONS = 10;
 const PIPELINE = 100;

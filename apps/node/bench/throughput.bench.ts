@@ -2,10 +2,10 @@
 // under the same redis-benchmark. What counts beside the requests per second is the CPU that the server's process spends on
 // a command, because the load generator and the server share the machine.
 
+import { fill, keyName, withPair } from '../../../scripts/bench/peers.ts';
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { compareLoad, type Load } from './support/compare-loads.ts';
-import { fill, keyName, withPair } from './support/pair.ts';
 
 const VALUE_BYTES = 64;
 /** Keys that one MGET or MSET names: of one hash tag, so that one slot holds them. */

@@ -2,14 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { cpuMicroseconds, fill } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { type TestCertificates, testCertificates } from '../../../scripts/testing/certificates.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { runTool } from '../../../scripts/testing/redis-server.ts';
-import { Fleet } from '../test/interop/support/fleet.ts';
-import { slotmeshNode } from '../test/interop/support/server-process.ts';
-import { startWithTls, type TlsServerProcess } from '../test/interop/support/tls.ts';
-import { cpuMicroseconds, fill } from './support/pair.ts';
+import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
+import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
+import { startWithTls, type TlsServerProcess } from '../../../scripts/testing/servers/tls.ts';
 
 const BENCHMARK = join(VALKEY_9.folder, 'bin', 'valkey-benchmark');
 const CONNECTIONS = 50;

@@ -4,7 +4,7 @@
 
 import { seededRandom } from '@slotmesh/machine';
 import { median, table } from '../../../scripts/bench-kit.ts';
-import { ReplicaCluster } from '../test/support/replicas/replica-cluster.ts';
+import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
 import { type CutPrimaryResult, cutPrimary } from '../test/support/replicas/trials/cut-primary.ts';
 import {
   type PausedPrimaryResult,

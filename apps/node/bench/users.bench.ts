@@ -1,13 +1,13 @@
 // ACL: CPU time of the node's process per command, for a user that may do everything and for one with patterns. The environment variable
 // SLOTMESH_BASELINE may name `bin/slotmesh-node` of another build, whose default user is then measured too.
 
+import { benchmark, cpuMicroseconds, withServers } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import {
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
-} from '../test/interop/support/server-process.ts';
-import { benchmark, cpuMicroseconds, withServers } from './support/pair.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 
 const ROUNDS = 9;
 const WARM_UP_ROUNDS = 2;

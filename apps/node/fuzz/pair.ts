@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import type { Step } from '../../../scripts/testing/scenes/language.ts';
-import { slotmeshNode } from '../test/interop/support/server-process.ts';
+import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { CLIENTS } from './grow.ts';
 import { differentFigure, differentReply, distances, figuresOf } from './judge.ts';
 import { Side } from './side.ts';

@@ -4,7 +4,7 @@
 import { RUNNER_NAME } from '../../../scripts/testing/scenes/comparable.ts';
 import { bytesOf, type Step, withIds } from '../../../scripts/testing/scenes/language.ts';
 import { SocketClient, withoutMonitored } from '../../../scripts/testing/scenes/socket-client.ts';
-import { type ServerKind, ServerProcess } from '../test/interop/support/server-process.ts';
+import { type ServerKind, ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { CLIENTS } from './grow.ts';
 import { countCommands, sends } from './known-differences.ts';
 

@@ -6,7 +6,7 @@ import {
   redisServer,
   type ServerKind,
   slotmeshNode,
-} from '../test/interop/support/server-process.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 
 /** How a slot moves: by CLUSTER MIGRATESLOTS, or by SETSLOT and MIGRATE. */
 export type MoveKind = 'atomic' | 'keys';

@@ -4,12 +4,19 @@
 import assert from 'node:assert/strict';
 import { keyForSlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { type Random, seededRandom } from '@slotmesh/machine';
+import {
+  type ClusterClient,
+  clientLibraries,
+} from '../../../scripts/testing/clients/cluster-clients.ts';
+import { Writer } from '../../../scripts/testing/clients/writer.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { runRedisCli } from '../../../scripts/testing/redis-server.ts';
-import { type ClusterClient, clientLibraries } from '../test/interop/support/cluster-clients.ts';
-import { Fleet, formCluster, untilAgreed } from '../test/interop/support/fleet.ts';
-import { ours, redisServer, type ServerProcess } from '../test/interop/support/server-process.ts';
-import { eventually } from '../test/interop/support/wait.ts';
-import { Writer } from '../test/interop/support/writer.ts';
+import { Fleet, formCluster, untilAgreed } from '../../../scripts/testing/servers/fleet.ts';
+import {
+  ours,
+  redisServer,
+  type ServerProcess,
+} from '../../../scripts/testing/servers/server-process.ts';
 
 export interface MigrationSoakOptions {
   /** Null: until the rounds are done. */

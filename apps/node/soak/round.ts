@@ -3,6 +3,12 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '@slotmesh/machine';
+import type {
+  Member,
+  ReplicaCluster,
+  Shard,
+} from '../../../scripts/testing/servers/replica-cluster.ts';
+import { replicationState } from '../../../scripts/testing/servers/replication-state.ts';
 import type { Write } from '../test/support/replicas/load/history.ts';
 import { Load } from '../test/support/replicas/load/load.ts';
 import type { Lineage } from '../test/support/replicas/oracle/lineage.ts';
@@ -13,8 +19,6 @@ import {
 } from '../test/support/replicas/oracle/losses.ts';
 import { readBack } from '../test/support/replicas/oracle/read-back.ts';
 import { Watcher } from '../test/support/replicas/oracle/watcher.ts';
-import type { Member, ReplicaCluster, Shard } from '../test/support/replicas/replica-cluster.ts';
-import { replicationState } from '../test/support/replicas/replication-state.ts';
 
 /** What all rounds of a soak share. */
 export interface SoakState {

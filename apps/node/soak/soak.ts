@@ -4,9 +4,9 @@
 import { seededRandom } from '@slotmesh/machine';
 import { formatTable, median } from '../../../scripts/bench-kit.ts';
 import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { redisServer } from '../test/interop/support/server-process.ts';
+import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { Lineage } from '../test/support/replicas/oracle/lineage.ts';
-import { ReplicaCluster } from '../test/support/replicas/replica-cluster.ts';
 import type { SoakArguments } from './arguments.ts';
 import { type RoundReport, runRound, type SoakState } from './round.ts';
 

@@ -6,13 +6,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { benchmark, type Sample } from '../../../scripts/bench/peers.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { runTool, startRedis } from '../../../scripts/testing/redis-server.ts';
-import { benchmark, type Sample } from '../../node/bench/support/pair.ts';
-import { Fleet, formCluster } from '../../node/test/interop/support/fleet.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { Fleet, formCluster } from '../../../scripts/testing/servers/fleet.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { bin, portOf } from '../test/support/program.ts';
 
 const NODES = 3;

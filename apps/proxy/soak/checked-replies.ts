@@ -1,9 +1,9 @@
 // `npm run soak -- proxy`: clients check every reply that they get through the proxy, while primaries are killed, paused and cut off
 // and slots move.
 
+import { cluster as redisCliCluster } from '../../../scripts/testing/clients/redis-cli.ts';
+import { type Member, ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
 import type { SoakArguments } from '../../node/soak/arguments.ts';
-import { cluster as redisCliCluster } from '../../node/test/interop/support/tools.ts';
-import { type Member, ReplicaCluster } from '../../node/test/support/replicas/replica-cluster.ts';
 import { CheckedClient } from '../test/support/checked-client.ts';
 import { startProxy } from '../test/support/proxied-cluster.ts';
 

@@ -2,15 +2,15 @@
 
 import { describe, expect, it } from 'vitest';
 import { mergeInfo } from '../../../packages/proxy-core/src/commands/info.ts';
+import { type RawClient, stringsIn } from '../../../scripts/testing/clients/raw-client.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import {
   ours,
   redisServer,
   type ServerKind,
-} from '../../node/test/interop/support/server-process.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
-import { type RawClient, stringsIn } from './support/raw-client.ts';
 
 it('INFO has sums, and the facts of the proxy', () => {
   const text = (memory: number, keys: string) =>

@@ -2,17 +2,17 @@
 // a primary fails.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { clientLibraries as clusterLibraries } from '../../../scripts/testing/clients/cluster-clients.ts';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { cluster as redisCliCluster } from '../../../scripts/testing/clients/redis-cli.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { clientLibraries as clusterLibraries } from '../../node/test/interop/support/cluster-clients.ts';
-import { nodeOn } from '../../node/test/interop/support/cluster-view.ts';
-import { ours, redisServer } from '../../node/test/interop/support/server-process.ts';
-import { cluster as redisCliCluster } from '../../node/test/interop/support/tools.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
-import { type Member, ReplicaCluster } from '../../node/test/support/replicas/replica-cluster.ts';
+import { nodeOn } from '../../../scripts/testing/servers/cluster-view.ts';
+import { type Member, ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { ours, redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import type { RedisProxy } from '../src/index.ts';
 import { allCells, MOVING_SLOTS, useDuring } from './support/matrix.ts';
 import { startProxy } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 const LAST_MOVING = MOVING_SLOTS - 1;
 

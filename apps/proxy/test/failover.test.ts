@@ -2,14 +2,14 @@
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { cluster as redisCliCluster } from '../../../scripts/testing/clients/redis-cli.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { ours, redisServer } from '../../node/test/interop/support/server-process.ts';
-import { cluster as redisCliCluster } from '../../node/test/interop/support/tools.ts';
-import { ReplicaCluster } from '../../node/test/support/replicas/replica-cluster.ts';
+import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { ours, redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import type { RedisProxy } from '../src/index.ts';
 import { CheckedClient } from './support/checked-client.ts';
 import { startProxy } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 const CLIENTS = 20;
 const UNKNOWN_OUTCOME = '-ERR connection to the node lost, the command may have been executed\r\n';

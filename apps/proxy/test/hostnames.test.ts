@@ -9,8 +9,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../scripts/testing/certificates.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import { freePort } from '../../../scripts/testing/ports.ts';
-import { Fleet, formCluster, joinAll } from '../../node/test/interop/support/fleet.ts';
-import { ours, PATIENT } from '../../node/test/interop/support/server-process.ts';
+import { Fleet, formCluster, joinAll } from '../../../scripts/testing/servers/fleet.ts';
+import { ours, PATIENT } from '../../../scripts/testing/servers/server-process.ts';
 import { startProxy } from './support/proxied-cluster.ts';
 
 const SLOT_OF_B = 3300;

@@ -2,11 +2,11 @@
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { expect, onTestFinished, test } from 'vitest';
-import { slotmeshNode } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
-import { ReplicaCluster } from '../../node/test/support/replicas/replica-cluster.ts';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
+import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { startProxy } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 const TAG = `{${keyForSlot(0)}}`;
 const ADD_JOB = `EVAL "local n = redis.call('INCR', KEYS[1]) redis.call('RPUSH', KEYS[2], n) return n" 2 ${TAG}count ${TAG}jobs`;

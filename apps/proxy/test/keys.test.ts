@@ -6,10 +6,10 @@ import { describe, expect, it } from 'vitest';
 import { HeavyHitters } from '../../../packages/proxy-core/src/keys/heavy-hitters.ts';
 import { LargestSizes } from '../../../packages/proxy-core/src/keys/largest-sizes.ts';
 import { Sampler } from '../../../packages/proxy-core/src/keys/sampler.ts';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { startProxy, useProxiedCluster } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 const CAPACITY = 8;
 /** Few names are frequent, many are rare. */

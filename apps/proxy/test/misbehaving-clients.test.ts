@@ -2,12 +2,12 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import { afterAll, expect, it } from 'vitest';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import type { ProxySettings, RedisProxy } from '../src/index.ts';
 import { startProxy, useProxiedCluster } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 describeWithRedis('a proxy', () => {
   const cluster = useProxiedCluster(redisServer);

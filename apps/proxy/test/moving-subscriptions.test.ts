@@ -12,7 +12,7 @@ import { keyOf } from '../../../packages/proxy-core/src/pubsub/subscription.ts';
 import { Subscriptions } from '../../../packages/proxy-core/src/pubsub/subscriptions.ts';
 import { startTask } from '../../../packages/proxy-core/src/task.ts';
 import { Turn } from '../../../packages/proxy-core/src/turn.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { nodeHost } from '../src/host/node-host.ts';
 
 const NODE_HOST = nodeHost(() => undefined);

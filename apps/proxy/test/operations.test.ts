@@ -3,12 +3,12 @@
 import { expect, it } from 'vitest';
 import { MetricsPage } from '../../../packages/metrics/src/index.ts';
 import { Histogram } from '../../../packages/proxy-core/src/metrics/histogram.ts';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithPromtool, promtoolFindings } from '../../../scripts/testing/promtool.ts';
 import { describeWithRedis, freePort } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { startProxy, useProxiedCluster } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 it('a histogram has cumulative buckets in seconds', () => {
   const histogram = new Histogram();

@@ -2,9 +2,9 @@
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { expect, it } from 'vitest';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 
 describeWithRedis('through a proxy', () => {

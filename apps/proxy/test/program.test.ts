@@ -5,17 +5,17 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
   freePort,
   runTool,
   temporaryDirectory,
 } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { bin, portOf } from './support/program.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 describeWithRedis('slotmesh-proxy', () => {
   const cluster = useProxiedCluster(redisServer);

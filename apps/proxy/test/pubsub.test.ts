@@ -9,12 +9,12 @@ import { keyOf } from '../../../packages/proxy-core/src/pubsub/subscription.ts';
 import { SubscriptionLink } from '../../../packages/proxy-core/src/pubsub/subscription-link.ts';
 import { startTask } from '../../../packages/proxy-core/src/task.ts';
 import { Turn } from '../../../packages/proxy-core/src/turn.ts';
+import type { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { nodeHost } from '../src/host/node-host.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
-import type { RawClient } from './support/raw-client.ts';
 
 const NODE_HOST = nodeHost(() => undefined);
 

@@ -2,6 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RawClient, stringsIn } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import {
@@ -9,16 +11,14 @@ import {
   follow,
   formClusterByHand,
   introduce,
-} from '../../node/test/interop/support/fleet.ts';
+} from '../../../scripts/testing/servers/fleet.ts';
 import {
   redisServer,
   type ServerKind,
   type ServerProcess,
-} from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 import type { RedisProxy } from '../src/index.ts';
 import { startProxy } from './support/proxied-cluster.ts';
-import { RawClient, stringsIn } from './support/raw-client.ts';
 
 /** The second of two primaries has the key `a`. */
 const SLOT = 15_495;

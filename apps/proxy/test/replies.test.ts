@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
 import { describeWithRedis, startRedis } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 const corpus = readFileSync(new URL('corpus.txt', import.meta.url), 'utf8')
   .split('\n')

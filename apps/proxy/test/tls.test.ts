@@ -10,12 +10,12 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../scripts/testing/certificates.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { freePort } from '../../../scripts/testing/ports.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import { runRedisCli } from '../../../scripts/testing/redis-server.ts';
-import { Fleet, formClusterByHand } from '../../node/test/interop/support/fleet.ts';
-import { ours, PATIENT } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { Fleet, formClusterByHand } from '../../../scripts/testing/servers/fleet.ts';
+import { ours, PATIENT } from '../../../scripts/testing/servers/server-process.ts';
 import { RedisProxy } from '../src/index.ts';
 import { parseCommandLine } from '../src/settings/command-line.ts';
 

@@ -7,7 +7,7 @@ import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/
 import {
   type ServerKind,
   slotmeshNode,
-} from '../../../node/test/interop/support/server-process.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 import { describeInChromium, type Open } from './support/suite.ts';
 import { pressByKeyboard } from './support/tab.ts';
 import { WatchedCluster } from './support/watched-cluster.ts';

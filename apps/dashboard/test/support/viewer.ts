@@ -9,7 +9,7 @@ import {
   EMPTY_VIEW,
   type View,
 } from '@slotmesh/observer';
-import { eventually } from '../../../node/test/interop/support/wait.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 
 export class Viewer {
   view: View = EMPTY_VIEW;

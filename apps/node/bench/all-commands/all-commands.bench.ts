@@ -1,12 +1,12 @@
 // CPU time of every command, with small and with large arguments, as a multiple of a peer's. The worst rows come first.
 // `--only=` takes commands (`SINTER`), starts of rows (`'CLIENT LIST'`), and the groups of stages.ts (`sorted-sets`).
 
+import { type Pair, withServers } from '../../../../scripts/bench/peers.ts';
 import { formatNs, table } from '../../../../scripts/bench-kit.ts';
 import { ensureNewerServers } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet } from '../../test/interop/support/fleet.ts';
-import { slotmeshNode } from '../../test/interop/support/server-process.ts';
+import { Fleet } from '../../../../scripts/testing/servers/fleet.ts';
+import { slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
 import { Client } from '../growth/client.ts';
-import { type Pair, withServers } from '../support/pair.ts';
 import { commandsOf } from './coverage.ts';
 import { compare, measureRow, type Result } from './measure.ts';
 import { partsOf, send } from './row.ts';

@@ -2,11 +2,11 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { cpuMicroseconds, type Pair, threadMicroseconds } from '../../../../scripts/bench/peers.ts';
 import { median } from '../../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../../test/interop/support/server-process.ts';
+import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { Client } from '../growth/client.ts';
 import type { Requests } from '../growth/template.ts';
-import { cpuMicroseconds, type Pair, threadMicroseconds } from '../support/pair.ts';
 import { encoderOf, partsOf } from './row.ts';
 
 const ROUNDS = 5;

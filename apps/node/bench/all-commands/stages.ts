@@ -1,7 +1,7 @@
 // Which rows run against which peer, and on what data.
 
 import { REDIS_8, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
-import type { ServerKind } from '../../test/interop/support/server-process.ts';
+import type { ServerKind } from '../../../../scripts/testing/servers/server-process.ts';
 import {
   DATA,
   HASHES,

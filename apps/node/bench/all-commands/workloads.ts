@@ -1,10 +1,10 @@
 // Rows that are more than one client's commands. Each starts and ends with an empty server.
 
 import assert from 'node:assert/strict';
+import { fill, pump, SetBatch } from '../../../../scripts/bench/peers.ts';
 import { until } from '../../../../scripts/testing/eventually.ts';
-import type { ServerProcess } from '../../test/interop/support/server-process.ts';
+import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { Client } from '../growth/client.ts';
-import { fill, pump, SetBatch } from '../support/pair.ts';
 import { cpuOf } from './measure.ts';
 
 /** One turn, with its counts multiplied by `scale`. Returns the CPU time per message, key or connection. */

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { cpuMicroseconds } from '../support/pair.ts';
+import { cpuMicroseconds } from '../../../../scripts/bench/peers.ts';
 import { Client } from './client.ts';
 
 export const HEAP_MB = 256;

@@ -1,8 +1,8 @@
 // The same load of redis-benchmark on our node and on Valkey, as a row of a table.
 
+import { benchmark, type Pair, type Sample } from '../../../../scripts/bench/peers.ts';
 import { median, type TableRow } from '../../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../../test/interop/support/server-process.ts';
-import { benchmark, type Pair, type Sample } from './pair.ts';
+import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 const CONNECTIONS = 50;
 

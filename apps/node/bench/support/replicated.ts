@@ -2,7 +2,10 @@
 // one run.
 
 import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
-import { type ServerKind, slotmeshNode } from '../../test/interop/support/server-process.ts';
+import {
+  type ServerKind,
+  slotmeshNode,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 /** A server with directives, under the name that the tables show. */
 export interface Variant {

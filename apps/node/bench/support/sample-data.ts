@@ -1,7 +1,7 @@
 // The data of an application, for benchmarks of files and memory: mostly cached JSON, and small collections.
 
 import { encodeCommand } from '@slotmesh/resp';
-import { open } from './pair.ts';
+import { open } from '../../../../scripts/bench/peers.ts';
 
 const BATCH = 1000;
 const DAY_S = 86_400;

@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { ServerKind } from '../../test/interop/support/server-process.ts';
+import type { ServerKind } from '../../../../scripts/testing/servers/server-process.ts';
 
 /** While a file of this name is in the server's directory, its fsyncs are slow. */
 export const SLOW_FLAG = 'slow-fsync';

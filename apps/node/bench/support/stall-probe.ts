@@ -7,7 +7,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { RunQueue } from '../../../../scripts/lib/run-queue.mjs';
-import { RespConnection } from '../../test/interop/support/resp-connection.ts';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 
 export interface Target {
   readonly port: number;

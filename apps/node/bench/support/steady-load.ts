@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeCommand } from '@slotmesh/resp';
-import { open } from './pair.ts';
+import { open } from '../../../../scripts/bench/peers.ts';
 
 const CONNECTIONS = 20;
 const KEYS = 10_000;

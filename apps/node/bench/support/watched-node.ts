@@ -4,12 +4,12 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import {
   freeClusterPort,
   type TemporaryDirectory,
   temporaryDirectory,
 } from '../../../../scripts/testing/ports.ts';
-import { RespConnection } from '../../test/interop/support/resp-connection.ts';
 
 /** Times between two looks at the clock, above what was asked for. */
 export interface Pauses {

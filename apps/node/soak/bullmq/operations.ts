@@ -1,8 +1,8 @@
 // What an operator does to a running cluster. None of it may lose a write. Each function resolves when the operation is complete.
 
 import assert from 'node:assert/strict';
-import { eventually } from '../../test/interop/support/wait.ts';
-import type { Member } from '../../test/support/replicas/replica-cluster.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
+import type { Member } from '../../../../scripts/testing/servers/replica-cluster.ts';
 
 const KEYS_PER_MIGRATE = 50;
 const MIGRATE_TIMEOUT_MS = 10_000;

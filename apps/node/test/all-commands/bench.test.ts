@@ -2,9 +2,9 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
+import { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { run } from '../../bench/all-commands/all-commands.bench.ts';
 import { measureRow } from '../../bench/all-commands/measure.ts';
-import { ServerProcess } from '../interop/support/server-process.ts';
 
 describeWithNewerServers('the benchmark of all commands', () => {
   it('gets no error from either server', async () => {

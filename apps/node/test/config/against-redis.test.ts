@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { rewriteConfigText } from '../../../../packages/server/src/config/rewrite.ts';
 import { DIRECTIVES } from '../../../../packages/server/src/config/table/index.ts';
+import { asPairs, TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import {
   describeWithRedis,
   freePort,
@@ -15,7 +16,6 @@ import {
 } from '../../../../scripts/testing/real-redis.ts';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/config-file.ts';
-import { asPairs, TestClient } from '../support/client.ts';
 
 /** Differ for a reason: the page of directives names them. */
 const OUR_OWN = new Set([

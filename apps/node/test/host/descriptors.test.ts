@@ -5,9 +5,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { asPairs, type TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { freePort } from '../../../../scripts/testing/ports.ts';
-import { asPairs, type TestClient } from '../support/client.ts';
 import { NodeProcess, type StartOptions } from '../support/node-process.ts';
 
 /** Node.js needs many descriptors at once while it loads its modules. */

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Clients } from '../../../../packages/server/src/clients/clients.ts';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import {
   freePort,
   type TemporaryDirectory,
@@ -12,7 +13,6 @@ import {
 import { describeWithPromtool, promtoolFindings } from '../../../../scripts/testing/promtool.ts';
 import { NodeFiles } from '../../src/host/files.ts';
 import { Config, loadConfigText, Node, type NodeOptions } from '../../src/index.ts';
-import { TestClient } from '../support/client.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
 const nodes: Node[] = [];

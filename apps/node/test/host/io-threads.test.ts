@@ -8,10 +8,10 @@ import { connect as connectTls } from 'node:tls';
 import { encodeCommand } from '@slotmesh/resp';
 import { afterEach, expect, test } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
 import { Config, loadConfigText, Node } from '../../src/index.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { TestClient } from '../support/client.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
 const cleanUps = [];

@@ -3,11 +3,14 @@
 
 import { keyForSlot, keySlot } from '@slotmesh/crc16-slots';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import {
+  type ClusterClient,
+  clientLibraries,
+} from '../../../../scripts/testing/clients/cluster-clients.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { type ClusterClient, clientLibraries } from './support/cluster-clients.ts';
-import { Fleet, formCluster } from './support/fleet.ts';
-import { ours, type ServerProcess } from './support/server-process.ts';
-import { eventually } from './support/wait.ts';
+import { Fleet, formCluster } from '../../../../scripts/testing/servers/fleet.ts';
+import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 const everyByte = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
 /** One key in each of 48 slots spread over all nodes. */

@@ -2,11 +2,11 @@
 
 import { afterAll, expect, it } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, joinAll } from './support/fleet.ts';
-import { ours } from './support/server-process.ts';
-import { BY_TLS, startWithTls, TLS_LINKS } from './support/tls.ts';
-import { eventually } from './support/wait.ts';
+import { Fleet, joinAll } from '../../../../scripts/testing/servers/fleet.ts';
+import { ours } from '../../../../scripts/testing/servers/server-process.ts';
+import { BY_TLS, startWithTls, TLS_LINKS } from '../../../../scripts/testing/servers/tls.ts';
 
 const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
 

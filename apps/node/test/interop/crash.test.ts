@@ -6,16 +6,25 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Random, seededRandom } from '@slotmesh/machine';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import {
+  ConnectionLostError,
+  RespConnection,
+} from '../../../../scripts/testing/clients/resp-connection.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
   type ClusterNode,
   clusterNodes,
   myself,
   parseClusterNodes,
-} from './support/cluster-view.ts';
-import { createByRedisCli, Fleet, formCluster, introduce, untilAgreed } from './support/fleet.ts';
-import { ConnectionLostError, RespConnection } from './support/resp-connection.ts';
-import { ours, type ServerProcess } from './support/server-process.ts';
+} from '../../../../scripts/testing/servers/cluster-view.ts';
+import {
+  createByRedisCli,
+  Fleet,
+  formCluster,
+  introduce,
+  untilAgreed,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 /** The moments of the kills differ from run to run; a failure names the seed, which repeats the delays. */
 const seed = Number(process.env.SLOTMESH_CRASH_SEED ?? Date.now() % 1_000_000);

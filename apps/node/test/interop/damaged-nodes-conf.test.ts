@@ -4,8 +4,12 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, formCluster, untilAgreed } from './support/fleet.ts';
-import { redisServer, type ServerProcess, slotmeshNode } from './support/server-process.ts';
+import { Fleet, formCluster, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import {
+  redisServer,
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 describeWithRedis('a damaged nodes.conf', () => {
   const fleet = new Fleet();

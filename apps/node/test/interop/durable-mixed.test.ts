@@ -2,10 +2,19 @@
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { afterAll, expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, follow, formClusterByHand, joinAll, untilAgreed } from './support/fleet.ts';
-import { type ServerProcess, slotmeshNode } from './support/server-process.ts';
-import { eventually } from './support/wait.ts';
+import {
+  Fleet,
+  follow,
+  formClusterByHand,
+  joinAll,
+  untilAgreed,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const KEY = keyForSlot(0);
 const PATIENTLY = { timeoutMs: 120_000 };

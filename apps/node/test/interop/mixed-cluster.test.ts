@@ -4,13 +4,27 @@
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { clientLibraries } from '../../../../scripts/testing/clients/cluster-clients.ts';
+import { cluster, withoutComplaint } from '../../../../scripts/testing/clients/redis-cli.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
-import { clientLibraries } from './support/cluster-clients.ts';
-import { clusterInfo, clusterNodes, nodeOn } from './support/cluster-view.ts';
-import { createByRedisCli, Fleet, formCluster, joinAll, untilAgreed } from './support/fleet.ts';
-import { ours, redisServer, type ServerProcess } from './support/server-process.ts';
-import { cluster, withoutComplaint } from './support/tools.ts';
-import { eventually } from './support/wait.ts';
+import {
+  clusterInfo,
+  clusterNodes,
+  nodeOn,
+} from '../../../../scripts/testing/servers/cluster-view.ts';
+import {
+  createByRedisCli,
+  Fleet,
+  formCluster,
+  joinAll,
+  untilAgreed,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import {
+  ours,
+  redisServer,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 /** The flags that `observer` shows for `subject`. */
 async function flagsOf(observer: ServerProcess, subject: ServerProcess): Promise<string[]> {

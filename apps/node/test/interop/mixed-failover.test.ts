@@ -2,17 +2,23 @@
 // real primary.
 
 import { afterAll, expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { clusterNodes, myself, nodeOn } from './support/cluster-view.ts';
-import { Fleet, follow, formCluster, joinAll, untilAgreed } from './support/fleet.ts';
+import { clusterNodes, myself, nodeOn } from '../../../../scripts/testing/servers/cluster-view.ts';
+import {
+  Fleet,
+  follow,
+  formCluster,
+  joinAll,
+  untilAgreed,
+} from '../../../../scripts/testing/servers/fleet.ts';
 import {
   NODE_TIMEOUT_MS,
   ours,
   redisServer,
   type ServerKind,
   type ServerProcess,
-} from './support/server-process.ts';
-import { eventually } from './support/wait.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 interface Cast {
   readonly primary: ServerKind;

@@ -3,12 +3,20 @@
 
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { cluster } from '../../../../scripts/testing/clients/redis-cli.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { clusterNodes, myself, nodeOn } from './support/cluster-view.ts';
-import { Fleet, formClusterByHand, untilAgreed } from './support/fleet.ts';
-import { ours, redisServer, type ServerProcess } from './support/server-process.ts';
-import { cluster } from './support/tools.ts';
-import { eventually } from './support/wait.ts';
+import { clusterNodes, myself, nodeOn } from '../../../../scripts/testing/servers/cluster-view.ts';
+import {
+  Fleet,
+  formClusterByHand,
+  untilAgreed,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import {
+  ours,
+  redisServer,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 describeWithRedis('a mixed cluster, joined by hand', () => {
   const fleet = new Fleet();

@@ -2,14 +2,19 @@
 // that are detached.
 
 import { afterAll, expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import {
   describeWithNewerServers,
   REDIS_8,
   VALKEY_9,
 } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, follow, formClusterByHand, introduce } from './support/fleet.ts';
-import { ours, type ServerProcess } from './support/server-process.ts';
-import { eventually } from './support/wait.ts';
+import {
+  Fleet,
+  follow,
+  formClusterByHand,
+  introduce,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 /** No node is suspected during a test, so only an order can cause a failover. */
 const ARGS = ['--cluster-node-timeout', '600000', '--repl-diskless-sync-delay', '0'];

@@ -4,14 +4,22 @@ import { keyForSlot } from '@slotmesh/crc16-slots';
 import { afterAll, expect, it } from 'vitest';
 import { fill, LARGE, SMALL } from '../../../../packages/rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
+import { withoutComplaint } from '../../../../scripts/testing/clients/redis-cli.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import { runTool } from '../../../../scripts/testing/redis-server.ts';
-import { PlainServers } from '../support/plain-servers.ts';
-import { replicationState } from '../support/replicas/replication-state.ts';
-import { Fleet, formClusterByHand, untilAgreed } from './support/fleet.ts';
-import { ours, PATIENT, type ServerProcess } from './support/server-process.ts';
-import { withoutComplaint } from './support/tools.ts';
-import { eventually } from './support/wait.ts';
+import {
+  Fleet,
+  formClusterByHand,
+  untilAgreed,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import { PlainServers } from '../../../../scripts/testing/servers/plain-servers.ts';
+import { replicationState } from '../../../../scripts/testing/servers/replication-state.ts';
+import {
+  ours,
+  PATIENT,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const EXPIRES_AT = 4_102_444_800;
 const HASH = 'h:expiring';

@@ -4,6 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import {
+  cluster,
+  withoutColours,
+  withoutComplaint,
+} from '../../../../scripts/testing/clients/redis-cli.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import {
@@ -12,11 +18,13 @@ import {
   runRedisCli,
   runTool,
 } from '../../../../scripts/testing/real-redis.ts';
-import { clusterInfo, clusterNodes, fields } from './support/cluster-view.ts';
-import { createByRedisCli, Fleet, untilAgreed } from './support/fleet.ts';
-import { ours, type ServerProcess } from './support/server-process.ts';
-import { cluster, withoutColours, withoutComplaint } from './support/tools.ts';
-import { eventually } from './support/wait.ts';
+import {
+  clusterInfo,
+  clusterNodes,
+  fields,
+} from '../../../../scripts/testing/servers/cluster-view.ts';
+import { createByRedisCli, Fleet, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 const NODES_AGREE = '[OK] All nodes agree about slots configuration.';
 const SLOTS_COVERED = '[OK] All 16384 slots covered.';

@@ -5,11 +5,15 @@ import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { fill, LARGE, SMALL } from '../../../../packages/rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
+import { withoutColours } from '../../../../scripts/testing/clients/redis-cli.ts';
 import { describeWithRedis, runRedisCli, runTool } from '../../../../scripts/testing/real-redis.ts';
-import { PlainServers } from '../support/plain-servers.ts';
-import { fields } from './support/cluster-view.ts';
-import { ours, redisServer, type ServerProcess } from './support/server-process.ts';
-import { withoutColours } from './support/tools.ts';
+import { fields } from '../../../../scripts/testing/servers/cluster-view.ts';
+import { PlainServers } from '../../../../scripts/testing/servers/plain-servers.ts';
+import {
+  ours,
+  redisServer,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const READS_OF_HOT_KEY = 5000;
 

@@ -1,10 +1,15 @@
 // A replica of ours in each shard of a cluster of Redis 8 or Valkey 9, while these move a slot by their atomic migrations.
 
 import { afterAll, expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, follow, formClusterByHand, introduce } from './support/fleet.ts';
-import { ours, PATIENT } from './support/server-process.ts';
-import { eventually } from './support/wait.ts';
+import {
+  Fleet,
+  follow,
+  formClusterByHand,
+  introduce,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import { ours, PATIENT } from '../../../../scripts/testing/servers/server-process.ts';
 
 /** The slot of `{b}`, which the first server owns. */
 const SLOT = 3300;

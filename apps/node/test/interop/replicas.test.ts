@@ -2,16 +2,22 @@
 // application, comes back as a replica, and hands over on demand.
 
 import { afterEach, describe, expect, it } from 'vitest';
+import {
+  type ClusterClient,
+  clientLibraries,
+} from '../../../../scripts/testing/clients/cluster-clients.ts';
+import {
+  cluster as clusterTool,
+  withoutComplaint,
+} from '../../../../scripts/testing/clients/redis-cli.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
+import { Fleet, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import { ReplicaCluster } from '../../../../scripts/testing/servers/replica-cluster.ts';
+import { replicationState } from '../../../../scripts/testing/servers/replication-state.ts';
+import { ours } from '../../../../scripts/testing/servers/server-process.ts';
 import { Load } from '../support/replicas/load/load.ts';
 import { readBack } from '../support/replicas/oracle/read-back.ts';
-import { ReplicaCluster } from '../support/replicas/replica-cluster.ts';
-import { replicationState } from '../support/replicas/replication-state.ts';
-import { type ClusterClient, clientLibraries } from './support/cluster-clients.ts';
-import { Fleet, untilAgreed } from './support/fleet.ts';
-import { ours } from './support/server-process.ts';
-import { cluster as clusterTool, withoutComplaint } from './support/tools.ts';
-import { eventually } from './support/wait.ts';
 
 describeWithRedis('redis-cli --cluster create with replicas', () => {
   const fleet = new Fleet();

@@ -5,14 +5,22 @@ import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { DIGESTIBLE, fill } from '../../../../packages/rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
+import {
+  type ClusterClient,
+  clientLibraries,
+} from '../../../../scripts/testing/clients/cluster-clients.ts';
+import { cluster, withoutComplaint } from '../../../../scripts/testing/clients/redis-cli.ts';
+import { Writer } from '../../../../scripts/testing/clients/writer.ts';
 import { describeWithRedis, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
-import { PlainServers } from '../support/plain-servers.ts';
-import { type ClusterClient, clientLibraries } from './support/cluster-clients.ts';
-import { nodeOn } from './support/cluster-view.ts';
-import { Fleet, formCluster, untilAgreed } from './support/fleet.ts';
-import { ours, PATIENT, redisServer, type ServerProcess } from './support/server-process.ts';
-import { cluster, withoutComplaint } from './support/tools.ts';
-import { Writer } from './support/writer.ts';
+import { nodeOn } from '../../../../scripts/testing/servers/cluster-view.ts';
+import { Fleet, formCluster, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import { PlainServers } from '../../../../scripts/testing/servers/plain-servers.ts';
+import {
+  ours,
+  PATIENT,
+  redisServer,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 /** These slots are the first of their node, so they move with every reshard. */
 const IMPORTED_SLOTS = 40;

@@ -1,11 +1,21 @@
 // A replica of ours follows a primary of Redis or Valkey. Then another server of that kind takes the primary's port.
 
 import { afterEach, expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, follow, formClusterByHand, introduce } from './support/fleet.ts';
-import { ours, PATIENT, redisServer, type ServerKind } from './support/server-process.ts';
-import { eventually } from './support/wait.ts';
+import {
+  Fleet,
+  follow,
+  formClusterByHand,
+  introduce,
+} from '../../../../scripts/testing/servers/fleet.ts';
+import {
+  ours,
+  PATIENT,
+  redisServer,
+  type ServerKind,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const LOGIN = ['--masteruser', 'node', '--masterauth', 'pw'];
 const RIGHTS = [

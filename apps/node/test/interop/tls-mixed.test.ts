@@ -3,13 +3,13 @@
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { afterAll, expect, it } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import { runTool } from '../../../../scripts/testing/redis-server.ts';
-import { myself } from './support/cluster-view.ts';
-import { Fleet, follow, joinAll, untilAgreed } from './support/fleet.ts';
-import { ours } from './support/server-process.ts';
-import { BY_TLS, startWithTls, TLS_LINKS } from './support/tls.ts';
-import { eventually } from './support/wait.ts';
+import { myself } from '../../../../scripts/testing/servers/cluster-view.ts';
+import { Fleet, follow, joinAll, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import { ours } from '../../../../scripts/testing/servers/server-process.ts';
+import { BY_TLS, startWithTls, TLS_LINKS } from '../../../../scripts/testing/servers/tls.ts';
 
 const KEY = keyForSlot(0, 'key:');
 

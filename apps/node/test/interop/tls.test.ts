@@ -11,9 +11,10 @@ import { Cluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { runRedisCli } from '../../../../scripts/testing/redis-server.ts';
-import { fields } from './support/cluster-view.ts';
+import { fields } from '../../../../scripts/testing/servers/cluster-view.ts';
 import {
   Fleet,
   follow,
@@ -21,10 +22,14 @@ import {
   introduce,
   joinAll,
   untilAgreed,
-} from './support/fleet.ts';
-import { PATIENT, slotmeshNode } from './support/server-process.ts';
-import { BY_TLS, startWithTls, TLS_LINKS, type TlsServerProcess } from './support/tls.ts';
-import { eventually } from './support/wait.ts';
+} from '../../../../scripts/testing/servers/fleet.ts';
+import { PATIENT, slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
+import {
+  BY_TLS,
+  startWithTls,
+  TLS_LINKS,
+  type TlsServerProcess,
+} from '../../../../scripts/testing/servers/tls.ts';
 
 const host = '127.0.0.1';
 const certificates = testCertificates();

@@ -6,13 +6,16 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { eventually, until } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
 import { buildReleasedServer, hasRelease } from '../../../../scripts/testing/released-server.ts';
-import { Fleet, follow, formCluster, joinAll } from './support/fleet.ts';
-import { RespConnection } from './support/resp-connection.ts';
-import { type ServerProcess, slotmeshNode } from './support/server-process.ts';
+import { Fleet, follow, formCluster, joinAll } from '../../../../scripts/testing/servers/fleet.ts';
+import {
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const RELEASE = 'f5cd44a6';
 const TOOL = fileURLToPath(new URL('../../../cluster/bin/slotmesh-cluster', import.meta.url));

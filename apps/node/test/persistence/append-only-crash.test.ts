@@ -4,16 +4,25 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { seededRandom } from '@slotmesh/machine';
 import { afterEach, describe, expect, test } from 'vitest';
+import {
+  ConnectionLostError,
+  RespConnection,
+} from '../../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { ConnectionLostError, RespConnection } from '../interop/support/resp-connection.ts';
+import {
+  fill,
+  infoNumber,
+  PlainServers,
+  untilEqual,
+  WriteLoad,
+} from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   redisServer,
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
-} from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { fill, infoNumber, PlainServers, untilEqual, WriteLoad } from '../support/plain-servers.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const KILLS = Number(process.env.SLOTMESH_KILLS ?? 6);
 const POLICIES = ['always', 'everysec'];

@@ -3,20 +3,20 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import {
   describeWithNewerServers,
   REDIS_8,
   VALKEY_9,
 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis, runTool } from '../../../../scripts/testing/real-redis.ts';
+import { PlainServers } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   redisServer,
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
-} from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { PlainServers } from '../support/plain-servers.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const FOLDER = 'appendonlydir';
 const YEAR_2100_MS = 4_102_444_800_123;

@@ -11,17 +11,23 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { RespConnection } from '../interop/support/resp-connection.ts';
+import {
+  dumpPath,
+  errorOf,
+  fill,
+  infoNumber,
+  PlainServers,
+} from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   type Exit,
   ours,
   redisServer,
   type ServerKind,
   type ServerProcess,
-} from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { dumpPath, errorOf, fill, infoNumber, PlainServers } from '../support/plain-servers.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const SAVES = ['--save', '3600 1'];
 

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { Config, loadConfigText, Node } from '../../src/index.ts';
-import { TestClient } from '../support/client.ts';
 
 const SILENT = { writeLog: () => undefined };
 

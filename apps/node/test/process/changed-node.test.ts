@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
-import { TestClient } from '../support/client.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
 const CHANGED_NODE = new URL('changed-node.mjs', import.meta.url).href;

@@ -2,11 +2,19 @@
 // they say what is true.
 
 import { afterEach, describe, expect, it } from 'vitest';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { RespConnection } from '../interop/support/resp-connection.ts';
-import { ours, redisServer, type ServerProcess } from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { fill, infoNumber, PlainServers } from '../support/plain-servers.ts';
+import {
+  fill,
+  infoNumber,
+  PlainServers,
+} from '../../../../scripts/testing/servers/plain-servers.ts';
+import {
+  ours,
+  redisServer,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 /** Fields that appear as commands are used. */
 const BY_USE = /^(cmdstat_|errorstat_|latency_percentiles_)/;

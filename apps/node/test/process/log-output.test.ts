@@ -5,9 +5,9 @@ import { existsSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
-import { TestClient } from '../support/client.ts';
 import { NodeProcess, PROGRAM } from '../support/node-process.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'slotmesh-output-'));

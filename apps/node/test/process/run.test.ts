@@ -7,8 +7,8 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
 import { afterEach, describe, expect, it } from 'vitest';
+import { asPairs, TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
-import { asPairs, TestClient } from '../support/client.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
 const started: NodeProcess[] = [];

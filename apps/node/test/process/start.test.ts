@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } 
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { describeWithRedis, freeClusterPort } from '../../../../scripts/testing/real-redis.ts';
-import { TestClient } from '../support/client.ts';
 import { NodeProcess, PROGRAM } from '../support/node-process.ts';
 
 const started: NodeProcess[] = [];

@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
-import { TestClient } from '../support/client.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
 let dir: string;

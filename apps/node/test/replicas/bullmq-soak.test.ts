@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
 import { BULLMQ_DEFAULTS, soakBullmq } from '../../soak/bullmq/bullmq.ts';
 import { Ledger } from '../../soak/bullmq/ledger.ts';
-import { slotmeshNode } from '../interop/support/server-process.ts';
 
 it('the ledger names lost and repeated jobs, but not one whose producer got no answer', () => {
   const ledger = new Ledger();

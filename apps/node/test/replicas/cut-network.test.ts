@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CutNetwork, type Seat } from '../support/replicas/cut-network.ts';
+import { CutNetwork, type Seat } from '../../../../scripts/testing/servers/cut-network.ts';
 
 /** A node as far as the network is concerned: two ports, and who has come to the first of them. */
 class Host {

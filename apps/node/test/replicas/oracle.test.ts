@@ -3,7 +3,12 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../interop/support/server-process.ts';
+import { ReplicaCluster } from '../../../../scripts/testing/servers/replica-cluster.ts';
+import {
+  parseReplicationState,
+  replicationState,
+} from '../../../../scripts/testing/servers/replication-state.ts';
+import { redisServer } from '../../../../scripts/testing/servers/server-process.ts';
 import type { Write } from '../support/replicas/load/history.ts';
 import { Load } from '../support/replicas/load/load.ts';
 import { Lineage, offsetBoundAfter, type Sighting } from '../support/replicas/oracle/lineage.ts';
@@ -14,8 +19,6 @@ import {
 } from '../support/replicas/oracle/losses.ts';
 import { readBack } from '../support/replicas/oracle/read-back.ts';
 import { Watcher } from '../support/replicas/oracle/watcher.ts';
-import { ReplicaCluster } from '../support/replicas/replica-cluster.ts';
-import { parseReplicationState, replicationState } from '../support/replicas/replication-state.ts';
 
 /** A node answers at some time; the question was asked just before. */
 function seen(at: number, port: number, stream: string, more: Partial<Sighting> = {}): Sighting {

@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
+import { ReplicaCluster } from '../../../../scripts/testing/servers/replica-cluster.ts';
+import { replicationState } from '../../../../scripts/testing/servers/replication-state.ts';
 import { slotmeshVariant } from '../../bench/support/replicated.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { ReplicaCluster } from '../support/replicas/replica-cluster.ts';
-import { replicationState } from '../support/replicas/replication-state.ts';
 
 /** What has ended and was not waited for by a parent is still listed, but not alive. */
 function isAlive(pid: number): boolean {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
+import { redisServer, slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
 import { slotmeshVariant } from '../../bench/support/replicated.ts';
 import { parseArguments, UsageError } from '../../soak/arguments.ts';
 import { soak } from '../../soak/soak.ts';
-import { redisServer, slotmeshNode } from '../interop/support/server-process.ts';
 
 const parse = (line: string) => parseArguments(line.split(' ').filter((word) => word !== ''));
 

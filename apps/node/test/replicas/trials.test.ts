@@ -3,9 +3,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
+import { ReplicaCluster } from '../../../../scripts/testing/servers/replica-cluster.ts';
+import { redisServer } from '../../../../scripts/testing/servers/server-process.ts';
 import { slotmeshVariant, type Variant } from '../../bench/support/replicated.ts';
-import { redisServer } from '../interop/support/server-process.ts';
-import { ReplicaCluster } from '../support/replicas/replica-cluster.ts';
 import { cutPrimary } from '../support/replicas/trials/cut-primary.ts';
 import { killPrimary } from '../support/replicas/trials/killed-primary.ts';
 import { pausePrimary } from '../support/replicas/trials/paused-primary.ts';

@@ -5,22 +5,22 @@ import { dirname } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { DIGESTIBLE, fill } from '../../../../packages/rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import {
-  ours,
-  redisServer,
-  type ServerKind,
-  type ServerProcess,
-} from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { CollectionLoad } from '../support/collection-load.ts';
 import {
   dumpPath,
   infoNumber,
   PlainServers,
   untilEqual,
   untilLinkUp,
-} from '../support/plain-servers.ts';
+} from '../../../../scripts/testing/servers/plain-servers.ts';
+import {
+  ours,
+  redisServer,
+  type ServerKind,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
+import { CollectionLoad } from '../support/collection-load.ts';
 
 const PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
   ['ours of a real primary', redisServer, ours],

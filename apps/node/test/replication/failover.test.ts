@@ -1,12 +1,21 @@
 // FAILOVER between two servers without a cluster. Valkey on both sides shows that the expectations are its behaviour.
 
 import { afterAll, describe, expect, it } from 'vitest';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithReference } from '../../../../scripts/testing/real-redis.ts';
-import { RespConnection } from '../interop/support/resp-connection.ts';
-import { ours, type ServerKind, type ServerProcess } from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { errorOf, infoNumber, PlainServers, untilEqual } from '../support/plain-servers.ts';
+import {
+  errorOf,
+  infoNumber,
+  PlainServers,
+  untilEqual,
+} from '../../../../scripts/testing/servers/plain-servers.ts';
+import {
+  ours,
+  type ServerKind,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const valkey: ServerKind = { name: 'valkey-server', command: VALKEY_9.command, args: [] };
 

@@ -3,11 +3,20 @@
 
 import { dirname } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { ours, redisServer, type ServerKind } from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
-import { TestClient } from '../support/client.ts';
-import { dumpPath, errorOf, PlainServers, untilEqual } from '../support/plain-servers.ts';
+import {
+  dumpPath,
+  errorOf,
+  PlainServers,
+  untilEqual,
+} from '../../../../scripts/testing/servers/plain-servers.ts';
+import {
+  ours,
+  redisServer,
+  type ServerKind,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
   ['ours of a real primary', redisServer, ours],

@@ -6,18 +6,18 @@ import { connect } from 'node:net';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { NEWER_SERVERS, REDIS_8, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, formClusterByHand } from '../interop/support/fleet.ts';
+import { Fleet, formClusterByHand } from '../../../../scripts/testing/servers/fleet.ts';
 import {
   PATIENT,
   redisServer,
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
-} from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const LATER = 4_000_000_000_000;
 const FAST_SYNC = ['--repl-diskless-sync-delay', '0'];

@@ -2,15 +2,9 @@
 // on the way, and what can be continued is continued.
 
 import { afterAll, describe, expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { fields } from '../interop/support/cluster-view.ts';
-import {
-  ours,
-  redisServer,
-  type ServerKind,
-  type ServerProcess,
-} from '../interop/support/server-process.ts';
-import { eventually } from '../interop/support/wait.ts';
+import { fields } from '../../../../scripts/testing/servers/cluster-view.ts';
 import {
   errorOf,
   fill,
@@ -19,8 +13,14 @@ import {
   untilEqual,
   untilLinkUp,
   WriteLoad,
-} from '../support/plain-servers.ts';
-import { replicationState } from '../support/replicas/replication-state.ts';
+} from '../../../../scripts/testing/servers/plain-servers.ts';
+import { replicationState } from '../../../../scripts/testing/servers/replication-state.ts';
+import {
+  ours,
+  redisServer,
+  type ServerKind,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 const PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
   ['ours of a real primary', redisServer, ours],

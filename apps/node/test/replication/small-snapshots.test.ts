@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RdbReader } from '@slotmesh/rdb';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import {
   describeWithRedis,
   freePort,
@@ -13,7 +14,6 @@ import {
   temporaryDirectory,
 } from '../../../../scripts/testing/real-redis.ts';
 import { Config, loadConfigText, Node } from '../../src/index.ts';
-import { TestClient } from '../support/client.ts';
 
 let directory: TemporaryDirectory;
 let nodes: Node[];

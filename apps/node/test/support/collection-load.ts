@@ -1,9 +1,9 @@
 // Commands that change collections of all types.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { RespConnection } from '../interop/support/resp-connection.ts';
-import type { ServerProcess } from '../interop/support/server-process.ts';
-import { LOAD_PAUSE_MS } from './plain-servers.ts';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { LOAD_PAUSE_MS } from '../../../../scripts/testing/servers/plain-servers.ts';
+import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 type Command = (string | number)[];
 

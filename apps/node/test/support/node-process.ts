@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
-import { TestClient } from './client.ts';
 
 export const PROGRAM: string = fileURLToPath(new URL('../../bin/slotmesh-node', import.meta.url));
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { REDIS_PY } from '../../../../scripts/testing/redis-py.ts';
-import type { Member } from '../../../node/test/support/replicas/replica-cluster.ts';
+import type { Member } from '../../../../scripts/testing/servers/replica-cluster.ts';
 import { run as runBench } from '../../bench/clients.bench.ts';
 import { PLAIN_IOREDIS } from './libraries.ts';
 import { Stage } from './stage.ts';

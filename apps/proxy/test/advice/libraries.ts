@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { Cluster } from 'ioredis';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { REDIS_PY } from '../../../../scripts/testing/redis-py.ts';
-import { RespConnection } from '../../../node/test/interop/support/resp-connection.ts';
-import type { ServerProcess } from '../../../node/test/interop/support/server-process.ts';
+import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 export type Way = 'direct' | 'proxy';
 

@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { freePort } from '../../../../scripts/testing/ports.ts';
-import { slotmeshNode } from '../../../node/test/interop/support/server-process.ts';
 import {
   type Member,
   ReplicaCluster,
-} from '../../../node/test/support/replicas/replica-cluster.ts';
+} from '../../../../scripts/testing/servers/replica-cluster.ts';
+import { slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
 import { bin, portOf } from '../support/program.ts';
 import { LIBRARIES, type Library, type Way } from './libraries.ts';
 import { Writer } from './writer.ts';

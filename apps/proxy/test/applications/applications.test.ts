@@ -3,9 +3,9 @@
 
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, formClusterByHand } from '../../../node/test/interop/support/fleet.ts';
-import { ours } from '../../../node/test/interop/support/server-process.ts';
-import { PlainServers } from '../../../node/test/support/plain-servers.ts';
+import { Fleet, formClusterByHand } from '../../../../scripts/testing/servers/fleet.ts';
+import { PlainServers } from '../../../../scripts/testing/servers/plain-servers.ts';
+import { ours } from '../../../../scripts/testing/servers/server-process.ts';
 import type { RedisProxy } from '../../src/index.ts';
 import { startProxy } from '../support/proxied-cluster.ts';
 import { useBeeQueue } from './bee-queue.ts';

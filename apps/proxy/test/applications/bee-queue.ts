@@ -2,7 +2,7 @@
 
 import BeeQueue from 'bee-queue';
 import { expect } from 'vitest';
-import { eventually } from '../../../node/test/interop/support/wait.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { connectIoredis, type Deployment } from './deployment.ts';
 
 const JOB_COUNT = 20;

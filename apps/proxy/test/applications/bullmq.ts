@@ -2,7 +2,7 @@
 
 import { FlowProducer, type Job, Queue, Worker } from 'bullmq';
 import { expect } from 'vitest';
-import { eventually } from '../../../node/test/interop/support/wait.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { connectIoredis, type Deployment } from './deployment.ts';
 
 const DELAY_MS = 50;

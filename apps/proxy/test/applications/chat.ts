@@ -7,7 +7,7 @@ import { createAdapter } from '@socket.io/redis-streams-adapter';
 import { Server } from 'socket.io';
 import { io as connect, type Socket } from 'socket.io-client';
 import { expect } from 'vitest';
-import { eventually } from '../../../node/test/interop/support/wait.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import type { Deployment } from './deployment.ts';
 
 const MESSAGE_COUNT = 30;

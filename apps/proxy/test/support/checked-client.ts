@@ -2,7 +2,7 @@
 
 import { type Random, seededRandom } from '@slotmesh/machine';
 import { SEED } from '../../../../scripts/lib/seed.mjs';
-import { RawClient } from './raw-client.ts';
+import { RawClient } from '../../../../scripts/testing/clients/raw-client.ts';
 
 const KEY_COUNT = 20;
 const PIPELINE_MAX = 60;

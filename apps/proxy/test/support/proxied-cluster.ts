@@ -2,14 +2,14 @@
 
 import { devNull } from 'node:os';
 import { afterAll, beforeAll } from 'vitest';
-import { Fleet, formCluster } from '../../../node/test/interop/support/fleet.ts';
+import { RawClient } from '../../../../scripts/testing/clients/raw-client.ts';
+import { Fleet, formCluster } from '../../../../scripts/testing/servers/fleet.ts';
 import {
   PATIENT,
   type ServerKind,
   type ServerProcess,
-} from '../../../node/test/interop/support/server-process.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 import { type ProxySettings, RedisProxy } from '../../src/index.ts';
-import { RawClient } from './raw-client.ts';
 
 /** The proxy and the cluster, once the tests run. */
 export interface ProxiedCluster {

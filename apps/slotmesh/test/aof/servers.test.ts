@@ -6,17 +6,17 @@ import { afterEach, expect, test } from 'vitest';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
-  redisServer,
-  type ServerKind,
-  type ServerProcess,
-  slotmeshNode,
-} from '../../../node/test/interop/support/server-process.ts';
-import {
   infoNumber,
   PlainServers,
   untilEqual,
   WriteLoad,
-} from '../../../node/test/support/plain-servers.ts';
+} from '../../../../scripts/testing/servers/plain-servers.ts';
+import {
+  redisServer,
+  type ServerKind,
+  type ServerProcess,
+  slotmeshNode,
+} from '../../../../scripts/testing/servers/server-process.ts';
 import { Program } from '../support/program.ts';
 
 const servers = new PlainServers();

@@ -5,17 +5,17 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { clientLibraries } from '../../../../scripts/testing/clients/cluster-clients.ts';
 import {
   BUS_PORT_OFFSET,
   freePort,
   temporaryDirectory,
 } from '../../../../scripts/testing/ports.ts';
-import { clientLibraries } from '../../../node/test/interop/support/cluster-clients.ts';
 import {
   clusterInfo,
   clusterNodes,
   fields,
-} from '../../../node/test/interop/support/cluster-view.ts';
+} from '../../../../scripts/testing/servers/cluster-view.ts';
 import { isFree } from '../../src/ports.ts';
 import { ask } from '../support/ask.ts';
 import { freePorts } from '../support/free-ports.ts';

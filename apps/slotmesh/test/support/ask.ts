@@ -1,4 +1,4 @@
-import { RespConnection } from '../../../node/test/interop/support/resp-connection.ts';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 
 /** The reply of the server on a port to one command, as text. */
 export async function ask(port: number, ...args: readonly string[]): Promise<string> {

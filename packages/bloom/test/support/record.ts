@@ -6,8 +6,8 @@ import { on } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { encodeCommand, ReplyDecoder } from '@slotmesh/resp';
-import { ServerProcess } from '../../../../apps/node/test/interop/support/server-process.ts';
 import { REDIS_8 } from '../../../../scripts/testing/newer-servers.ts';
+import { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { type Case, transcriptOf } from './cases.ts';
 
 const server = await ServerProcess.start(REDIS_8, [

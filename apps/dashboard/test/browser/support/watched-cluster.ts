@@ -1,14 +1,14 @@
 // A cluster of real processes, and `slotmesh dashboard` as a process that watches it.
 
+import { eventually } from '../../../../../scripts/testing/eventually.ts';
 import { freePort } from '../../../../../scripts/testing/ports.ts';
-import { execute } from '../../../../cluster/src/main.ts';
-import { myself } from '../../../../node/test/interop/support/cluster-view.ts';
-import { Fleet } from '../../../../node/test/interop/support/fleet.ts';
+import { myself } from '../../../../../scripts/testing/servers/cluster-view.ts';
+import { Fleet } from '../../../../../scripts/testing/servers/fleet.ts';
 import type {
   ServerKind,
   ServerProcess,
-} from '../../../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../../../node/test/interop/support/wait.ts';
+} from '../../../../../scripts/testing/servers/server-process.ts';
+import { execute } from '../../../../cluster/src/main.ts';
 import { Program } from '../../../../slotmesh/test/support/program.ts';
 import { WAIT_MS } from './tab.ts';
 

@@ -3,8 +3,11 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { keySlot } from '@slotmesh/crc16-slots';
-import type { ClientLibrary, ClusterClient } from '../../../interop/support/cluster-clients.ts';
-import type { ReplicaCluster } from '../replica-cluster.ts';
+import type {
+  ClientLibrary,
+  ClusterClient,
+} from '../../../../../../scripts/testing/clients/cluster-clients.ts';
+import type { ReplicaCluster } from '../../../../../../scripts/testing/servers/replica-cluster.ts';
 import { within } from '../within.ts';
 import type { History } from './history.ts';
 

@@ -1,7 +1,7 @@
 // Many clients that write to a cluster at once, until they are stopped.
 
-import { clientLibraries } from '../../../interop/support/cluster-clients.ts';
-import type { ReplicaCluster } from '../replica-cluster.ts';
+import { clientLibraries } from '../../../../../../scripts/testing/clients/cluster-clients.ts';
+import type { ReplicaCluster } from '../../../../../../scripts/testing/servers/replica-cluster.ts';
 import { History } from './history.ts';
 import { LibraryWriter } from './library-writer.ts';
 import { RedisCliWriter } from './redis-cli-writer.ts';

@@ -4,7 +4,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { keySlot } from '@slotmesh/crc16-slots';
-import type { ReplicaCluster } from '../replica-cluster.ts';
+import type { ReplicaCluster } from '../../../../../../scripts/testing/servers/replica-cluster.ts';
 import { within } from '../within.ts';
 import type { History } from './history.ts';
 import type { PlainWriterOptions } from './library-writer.ts';

@@ -1,8 +1,8 @@
 // Where the clients of one load send what: learned from CLUSTER SLOTS and corrected by MOVED, as clients do.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { RespConnection } from '../../../interop/support/resp-connection.ts';
-import type { ReplicaCluster } from '../replica-cluster.ts';
+import { RespConnection } from '../../../../../../scripts/testing/clients/resp-connection.ts';
+import type { ReplicaCluster } from '../../../../../../scripts/testing/servers/replica-cluster.ts';
 import { within } from '../within.ts';
 
 const ASK_TIMEOUT_MS = 500;

@@ -6,7 +6,10 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { type Reply, RespConnection } from '../../../interop/support/resp-connection.ts';
+import {
+  type Reply,
+  RespConnection,
+} from '../../../../../../scripts/testing/clients/resp-connection.ts';
 import { within } from '../within.ts';
 import { type History, SEPARATOR, type Write } from './history.ts';
 import type { SlotMap } from './slot-map.ts';

@@ -1,9 +1,12 @@
 // Reads at the end what the writers have written, from the primaries, and says of each write whether it is there; and
 // whether anything is there that cannot be.
 
-import { type Reply, RespConnection } from '../../../interop/support/resp-connection.ts';
+import {
+  type Reply,
+  RespConnection,
+} from '../../../../../../scripts/testing/clients/resp-connection.ts';
+import type { Shard } from '../../../../../../scripts/testing/servers/replica-cluster.ts';
 import { SEPARATOR, type Write } from '../load/history.ts';
-import type { Shard } from '../replica-cluster.ts';
 
 const BATCH = 500;
 

@@ -1,9 +1,12 @@
 // Asks all nodes of a cluster again and again which stream of commands they write, for as long as a fault or a load lasts.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { RespConnection } from '../../../interop/support/resp-connection.ts';
-import type { Member, ReplicaCluster } from '../replica-cluster.ts';
-import { parseReplicationState } from '../replication-state.ts';
+import { RespConnection } from '../../../../../../scripts/testing/clients/resp-connection.ts';
+import type {
+  Member,
+  ReplicaCluster,
+} from '../../../../../../scripts/testing/servers/replica-cluster.ts';
+import { parseReplicationState } from '../../../../../../scripts/testing/servers/replication-state.ts';
 import { within } from '../within.ts';
 import type { Lineage } from './lineage.ts';
 

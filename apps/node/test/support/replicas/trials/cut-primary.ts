@@ -3,8 +3,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { keyForSlot } from '@slotmesh/crc16-slots';
+import type { ReplicaCluster } from '../../../../../../scripts/testing/servers/replica-cluster.ts';
 import { SEPARATOR } from '../load/history.ts';
-import type { ReplicaCluster } from '../replica-cluster.ts';
 import { within } from '../within.ts';
 import { overlapMs, Probe } from './probe.ts';
 

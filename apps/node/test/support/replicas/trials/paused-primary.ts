@@ -2,8 +2,11 @@
 // goes on, it reads them before it can have heard from anybody. Acknowledging them promises what is already lost.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
-import { type Reply, RespConnection } from '../../../interop/support/resp-connection.ts';
-import type { ReplicaCluster } from '../replica-cluster.ts';
+import {
+  type Reply,
+  RespConnection,
+} from '../../../../../../scripts/testing/clients/resp-connection.ts';
+import type { ReplicaCluster } from '../../../../../../scripts/testing/servers/replica-cluster.ts';
 import { within } from '../within.ts';
 
 export interface PausedPrimaryOptions {

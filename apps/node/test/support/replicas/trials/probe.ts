@@ -2,7 +2,7 @@
 // node's own view of whether it may be written.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { RespConnection } from '../../../interop/support/resp-connection.ts';
+import { RespConnection } from '../../../../../../scripts/testing/clients/resp-connection.ts';
 import { SEPARATOR } from '../load/history.ts';
 import { within } from '../within.ts';
 

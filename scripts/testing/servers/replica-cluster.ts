@@ -2,12 +2,12 @@
 // or redis-server's. Tests, benches and the soak use it alike.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { type ClusterNode, clusterNodes } from '../../interop/support/cluster-view.ts';
-import { introduce, untilAgreed } from '../../interop/support/fleet.ts';
-import { type ServerKind, ServerProcess } from '../../interop/support/server-process.ts';
-import { eventually, type WaitOptions } from '../../interop/support/wait.ts';
+import { eventually, type WaitOptions } from '../eventually.ts';
+import { type ClusterNode, clusterNodes } from './cluster-view.ts';
 import { CutNetwork, type Seat } from './cut-network.ts';
+import { introduce, untilAgreed } from './fleet.ts';
 import { replicationState } from './replication-state.ts';
+import { type ServerKind, ServerProcess } from './server-process.ts';
 
 /** The bus of a node listens this far above its port, unless it is told otherwise. */
 const BUS_PORT_OFFSET = 10_000;

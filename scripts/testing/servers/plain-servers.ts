@@ -3,11 +3,11 @@
 
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Fleet } from '../interop/support/fleet.ts';
-import { RespConnection } from '../interop/support/resp-connection.ts';
-import type { ServerKind, ServerProcess } from '../interop/support/server-process.ts';
-import { eventually, type WaitOptions } from '../interop/support/wait.ts';
-import { replicationState } from './replicas/replication-state.ts';
+import { RespConnection } from '../clients/resp-connection.ts';
+import { eventually, type WaitOptions } from '../eventually.ts';
+import { Fleet } from './fleet.ts';
+import { replicationState } from './replication-state.ts';
+import type { ServerKind, ServerProcess } from './server-process.ts';
 
 /** Pause of a load between two batches: writes come all the time, and leave the processor to the servers. */
 export const LOAD_PAUSE_MS = 1;

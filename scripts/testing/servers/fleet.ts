@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { eventually, until, type WaitOptions } from '../../../../../scripts/testing/eventually.ts';
-import { runRedisCli, type ToolResult } from '../../../../../scripts/testing/redis-server.ts';
+import { eventually, until, type WaitOptions } from '../eventually.ts';
+import { runRedisCli, type ToolResult } from '../redis-server.ts';
 import { type ClusterNode, clusterInfo, clusterNodes } from './cluster-view.ts';
 import { type ServerKind, ServerProcess } from './server-process.ts';
 

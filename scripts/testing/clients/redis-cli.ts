@@ -1,7 +1,7 @@
 // Running redis-cli so that a test sees every complaint of it.
 
 import { expect } from 'vitest';
-import { runRedisCli, type ToolResult } from '../../../../../scripts/testing/redis-server.ts';
+import { runRedisCli, type ToolResult } from '../redis-server.ts';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with ESC
 const COLOUR = /\x1b\[[\d;]*m/g;

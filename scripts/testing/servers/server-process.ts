@@ -7,14 +7,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import {
-  freeClusterPort,
-  type TemporaryDirectory,
-  temporaryDirectory,
-} from '../../../../../scripts/testing/ports.ts';
+import { type Reply, RespConnection } from '../clients/resp-connection.ts';
+import { eventually } from '../eventually.ts';
+import { freeClusterPort, type TemporaryDirectory, temporaryDirectory } from '../ports.ts';
 import { Guard } from './guard.ts';
-import { type Reply, RespConnection } from './resp-connection.ts';
-import { eventually } from './wait.ts';
 
 /** A program that takes redis-server's command line. */
 export interface ServerKind {
@@ -24,7 +20,7 @@ export interface ServerKind {
   readonly args: readonly string[];
 }
 
-const bin = fileURLToPath(new URL('../../../bin/slotmesh-node', import.meta.url));
+const bin = fileURLToPath(new URL('../../../apps/node/bin/slotmesh-node', import.meta.url));
 
 export const redisServer: ServerKind = { name: 'redis-server', command: 'redis-server', args: [] };
 export const slotmeshNode: ServerKind = {

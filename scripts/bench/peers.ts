@@ -2,15 +2,15 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
-import { runTool } from '../../../../scripts/testing/redis-server.ts';
-import { Fleet } from '../../test/interop/support/fleet.ts';
+import { eventually } from '../testing/eventually.ts';
+import { VALKEY_9 } from '../testing/newer-servers.ts';
+import { runTool } from '../testing/redis-server.ts';
+import { Fleet } from '../testing/servers/fleet.ts';
 import {
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
-} from '../../test/interop/support/server-process.ts';
-import { eventually } from '../../test/interop/support/wait.ts';
+} from '../testing/servers/server-process.ts';
 
 /** Unit of the times in /proc/<pid>/stat: USER_HZ, which is 100 on every Linux that Node.js runs on. */
 const TICKS_PER_SECOND = 100;

@@ -1,6 +1,6 @@
 // What a node says about its replication, taken apart: INFO replication as any client reads it.
 
-import { type Askable, fields } from '../../interop/support/cluster-view.ts';
+import { type Askable, fields } from './cluster-view.ts';
 
 /** A place in a stream of commands: streams have names of 40 digits, and are counted in bytes. */
 export interface ReplicationState {

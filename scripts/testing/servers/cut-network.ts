@@ -11,7 +11,7 @@
 
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import { freePort } from '../../../../../scripts/testing/ports.ts';
+import { freePort } from '../ports.ts';
 import { Passage } from './passage.ts';
 
 /** Sources are 127.0.<n>.<m>, none of which anything else uses. */

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { eventually } from '../../test/interop/support/wait.ts';
-import { open, SetBatch } from './pair.ts';
+import { eventually } from '../testing/eventually.ts';
+import { open, SetBatch } from './peers.ts';
 
 const BATCH = 50;
 const BATCHES_PER_SECOND = 100;

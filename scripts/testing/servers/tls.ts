@@ -1,7 +1,7 @@
 // Servers with a TLS port. They keep their plain port, by which tests control them.
 
-import type { TestCertificates } from '../../../../../scripts/testing/certificates.ts';
-import { freeClusterPort } from '../../../../../scripts/testing/ports.ts';
+import type { TestCertificates } from '../certificates.ts';
+import { freeClusterPort } from '../ports.ts';
 import type { Fleet, Reach } from './fleet.ts';
 import type { ServerKind, ServerProcess } from './server-process.ts';
 

@@ -1,1 +1,0 @@
-export { eventually, type WaitOptions } from '../../../../../scripts/testing/eventually.ts';
