@@ -1,6 +1,18 @@
 // Measuring for the benches: cases that are compared run interleaved in one process, round by round, so that a change of
 // the machine's speed (heat, neighbours) meets all of them alike; the median of the rounds is what counts.
 
+import { takeTurns } from './bench/rounds.ts';
+
+export { median } from './bench/rounds.ts';
+
+/** The argument of `run`, which each benchmark exports. */
+export interface BenchOptions {
+  /** Tiny inputs, only to see that it runs. */
+  readonly quick: boolean;
+  /** Words that choose rows. None chooses all rows. */
+  readonly only?: readonly string[];
+}
+
 /** One side of a comparison. */
 export interface BenchCase {
   readonly name: string;
@@ -15,6 +27,8 @@ export interface InterleaveOptions {
   readonly rounds: number;
   /** Rounds before them, for the just-in-time compiler; 3 unless told otherwise. */
   readonly warmUpRounds?: number;
+  /** One round without a warm-up. */
+  readonly quick?: boolean;
   readonly cases: readonly BenchCase[];
 }
 
@@ -31,25 +45,29 @@ export interface Measurement {
  * Runs all cases in every round, each round starting with the next case, and gives their medians in the cases' order.
  */
 export async function interleave(options: InterleaveOptions): Promise<Measurement[]> {
-  const { rounds, cases, warmUpRounds = 3 } = options;
-  if (!Number.isInteger(rounds) || rounds < 1) {
-    throw new RangeError(`rounds must be a whole number from 1 on, not ${rounds}`);
-  }
-  const samples = cases.map(() => ({ ns: [] as number[], cpuNs: [] as number[] }));
-  for (let round = -warmUpRounds; round < rounds; round++) {
-    for (let i = 0; i < cases.length; i++) {
-      const index = (i + round + warmUpRounds) % cases.length;
-      const { ns, cpuNs } = await measure(cases[index]);
-      if (round < 0) continue;
-      samples[index].ns.push(ns);
-      samples[index].cpuNs.push(cpuNs);
-    }
-  }
+  const { cases } = options;
+  const results = await takeTurns(cases, { warmUpRounds: 3, ...options, rotates: true }, measure);
   return cases.map(({ name }, i) => ({
     name,
-    nsPerOperation: median(samples[i].ns),
-    cpuNsPerOperation: median(samples[i].cpuNs),
+    nsPerOperation: results.of('ns').median(i),
+    cpuNsPerOperation: results.of('cpuNs').median(i),
   }));
+}
+
+/** Cases of equally many operations, by their names. */
+export function casesOf(operations: number, runs: Record<string, () => unknown>): BenchCase[] {
+  return Object.entries(runs).map(([name, run]) => ({ name, operations, run }));
+}
+
+/** Prints a row per case. `heading` stands above their names. */
+export function printTimes(heading: string, measured: readonly Measurement[]): void {
+  table(
+    measured.map(({ name, nsPerOperation, cpuNsPerOperation }) => ({
+      [heading]: name,
+      time: formatNs(nsPerOperation),
+      cpu: formatNs(cpuNsPerOperation),
+    })),
+  );
 }
 
 async function measure(benchCase: BenchCase): Promise<{ ns: number; cpuNs: number }> {
@@ -65,11 +83,17 @@ async function measure(benchCase: BenchCase): Promise<{ ns: number; cpuNs: numbe
   };
 }
 
-/** The middle of the values; of an even count the mean of the two in the middle. NaN of none. */
-export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const middle = sorted.length >> 1;
-  return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+/** How long `work` takes by the wall clock. */
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return (performance.now() - startMs) / 1000;
+}
+
+/** The value that this share of the values does not exceed. Zero of none. */
+export function quantile(values: ArrayLike<number>, share: number): number {
+  const sorted = Float64Array.from(values).sort();
+  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
 }
 
 /** How many times faster `ours` is than `theirs`, both times per operation: `2.13x`. Above 1 we are ahead. */

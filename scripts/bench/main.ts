@@ -4,12 +4,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { BenchOptions } from '../bench-kit.ts';
 import { ensureNewerServers } from '../testing/newer-servers.ts';
 
 /** What a bench file exports. */
 interface BenchModule {
-  /** `only`: words that choose rows by their names, in any case; none chooses all rows. */
-  run(options: { quick: boolean; only: readonly string[] }): Promise<void>;
+  run(options: BenchOptions): Promise<void>;
 }
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

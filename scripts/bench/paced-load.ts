@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { openSocket } from '../testing/clients/resp-client.ts';
 import { eventually } from '../testing/eventually.ts';
-import { open, SetBatch } from './peers.ts';
+import { SetBatch } from './loads.ts';
 
 const BATCH = 50;
 const BATCHES_PER_SECOND = 100;
@@ -24,7 +25,7 @@ export class PacedLoad {
   }
 
   async start(): Promise<void> {
-    const socket = await open(this.#port);
+    const socket = await openSocket(this.#port);
     socket.on('data', (chunk) => {
       if (chunk.includes('-')) this.#refusal ||= chunk.toString('latin1');
       this.#answeredBytes += chunk.length;

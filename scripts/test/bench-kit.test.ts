@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Rounds, takeTurns } from '../bench/rounds.ts';
 import { formatNs, formatTable, interleave, median, ratio } from '../bench-kit.ts';
 
 describe('interleave', () => {
@@ -28,6 +29,30 @@ describe('interleave', () => {
 
   it('refuses to measure nothing', async () => {
     await expect(interleave({ rounds: 0, cases: [] })).rejects.toThrow('rounds');
+  });
+});
+
+describe('takeTurns', () => {
+  const turns = { rounds: 2, warmUpRounds: 1 };
+
+  it('keeps the order, and drops the warm-up', async () => {
+    let calls = 0;
+    const { samples } = await takeTurns(['a', 'b'], turns, async (name) => name + calls++);
+    expect(samples.map(String)).toEqual(['a2,a4', 'b3,b5']);
+  });
+
+  it('runs one round without a warm-up in the quick form', async () => {
+    let calls = 0;
+    const { samples } = await takeTurns(['a'], { ...turns, quick: true }, async () => calls++);
+    expect(samples).toEqual([[0]]);
+  });
+
+  it('gives the median of the ratios, not the ratio of the medians', () => {
+    const [a, b] = [
+      [1, 4, 9],
+      [2, 1, 3],
+    ];
+    expect(new Rounds([a, b]).cells('a', 'b', 0)).toEqual({ a: '4', b: '2', ratio: '3.00x' });
   });
 });
 

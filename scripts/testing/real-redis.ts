@@ -2,6 +2,7 @@
 // peer: it judges files, replication and mixed clusters.
 
 import { existsSync } from 'node:fs';
+import { afterAll, beforeAll } from 'vitest';
 import { describeIfInstalled } from './installed.ts';
 import { VALKEY_9 } from './newer-servers.ts';
 import {
@@ -36,6 +37,14 @@ export function startReference(
 ): Promise<RedisServer> {
   const wanted: RedisOptions = 'length' in options ? { args: options } : options;
   return startRedis({ ...wanted, command: VALKEY_9.command });
+}
+
+/** One server for the tests of a `describe`. The result gets its fields when the tests begin. */
+export function useServer(start: () => Promise<RedisServer>): RedisServer {
+  const server: Partial<RedisServer> = {};
+  beforeAll(async () => void Object.assign(server, await start()));
+  afterAll(() => server.stop?.());
+  return server as RedisServer;
 }
 
 /** A `describe` whose tests need the reference server. */

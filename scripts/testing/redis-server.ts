@@ -214,3 +214,11 @@ export function runTool(
     child.stdin.end(options.input ?? '');
   });
 }
+
+/** The output of a tool that must exit with 0. */
+export async function outputOf(...how: Parameters<typeof runTool>): Promise<string> {
+  const { code, stdout, stderr } = await runTool(...how);
+  if (code !== 0)
+    throw new Error(`${how[0]} ended with ${code}:\n${(stdout + stderr).slice(-2000)}`);
+  return stdout;
+}

@@ -2,20 +2,19 @@
 // rebalance` on Valkey. The time is that of the whole program. Meanwhile clients write all over the slots, and check what they read.
 
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
-import { ratio, table } from '../../../scripts/bench-kit.ts';
+import { type BenchOptions, ratio, table } from '../../../scripts/bench-kit.ts';
 import { clientLibraries } from '../../../scripts/testing/clients/cluster-clients.ts';
 import { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
 import { Writer } from '../../../scripts/testing/clients/writer.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { runTool } from '../../../scripts/testing/redis-server.ts';
+import { outputOf } from '../../../scripts/testing/redis-server.ts';
 import { nodeOn } from '../../../scripts/testing/servers/cluster-view.ts';
-import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
+import { withFleet } from '../../../scripts/testing/servers/fleet.ts';
+import type { ServerKind } from '../../../scripts/testing/servers/server-process.ts';
 import {
   PATIENT,
-  type ServerKind,
   type ServerProcess,
   slotmeshNode,
 } from '../../../scripts/testing/servers/server-process.ts';
@@ -40,14 +39,7 @@ const WAYS: readonly Way[] = [
 ];
 
 /** `only` chooses the numbers of keys per slot. */
-export async function run({
-  quick,
-  only = [],
-}: {
-  quick: boolean;
-  only?: readonly string[];
-}): Promise<void> {
-  if (!existsSync(VALKEY_9.command)) throw new Error('Valkey 9 is missing: npm test installs it');
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const rows = [];
   for (const keysPerSlot of quick ? [0] : only.length > 0 ? only.map(Number) : [1, 64]) {
     let peerMs = 0;
@@ -68,9 +60,7 @@ export async function run({
 }
 
 async function measure({ kind, rebalance }: Way, keysPerSlot: number, weight: number) {
-  const fleet = new Fleet();
-  try {
-    const servers = await fleet.start([kind, kind, kind, kind], PATIENT);
+  return withFleet([kind, kind, kind, kind], PATIENT, async (servers) => {
     const [seed, , , newcomer] = servers;
     const owners = servers.slice(0, 3);
     await succeed(process.execPath, bin, 'create', ...owners.map((one) => one.address), '--yes');
@@ -94,9 +84,7 @@ async function measure({ kind, rebalance }: Way, keysPerSlot: number, weight: nu
     } finally {
       await client.quit();
     }
-  } finally {
-    await fleet.dispose();
-  }
+  });
 }
 
 async function slotsOf(server: ServerProcess): Promise<SlotSet> {
@@ -127,6 +115,5 @@ function byValkeyCli(seed: string, id: string, weight: number): Promise<void> {
 }
 
 async function succeed(program: string, ...args: string[]): Promise<void> {
-  const { code, stdout, stderr } = await runTool(program, args, { timeoutMs: 1_800_000 });
-  if (code !== 0) throw new Error((stdout + stderr).slice(-2000));
+  await outputOf(program, args, { timeoutMs: 1_800_000 });
 }

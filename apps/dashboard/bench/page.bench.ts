@@ -1,7 +1,7 @@
 // The live page in Chromium: how soon it shows a promotion, what an update costs with 100 nodes, and its heap after an hour.
 
 import type { Browser, CDPSession, Page } from 'playwright-core';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { type BenchOptions, median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { MockCluster } from '../test/browser/support/mock-cluster.ts';
@@ -22,8 +22,7 @@ const drawn = (page: Page, condition: string): Promise<number> =>
     look();
   })`);
 
-export async function run(options: { quick: boolean; only?: readonly string[] }): Promise<void> {
-  const { quick, only = [] } = options;
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const browser = await launchBrowser();
   try {
     for (const [name, measure] of Object.entries({ promotion, updates })) {

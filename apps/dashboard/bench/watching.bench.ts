@@ -4,11 +4,12 @@
 
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { cpuMicroseconds } from '../../../scripts/bench/costs.ts';
+import { fill } from '../../../scripts/bench/loads.ts';
 import { PacedLoad, WRITES_PER_SECOND } from '../../../scripts/bench/paced-load.ts';
-import { cpuMicroseconds, fill } from '../../../scripts/bench/peers.ts';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { withServers } from '../../../scripts/bench/peers.ts';
+import { type BenchOptions, median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { NEWER_SERVERS } from '../../../scripts/testing/newer-servers.ts';
-import { Fleet, formClusterByHand } from '../../../scripts/testing/servers/fleet.ts';
 import { type ServerKind, slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { startDashboard } from '../src/index.ts';
 import { Viewer } from '../test/support/viewer.ts';
@@ -22,13 +23,7 @@ interface Size {
 }
 
 /** `only` chooses servers by the beginning of their names. */
-export async function run({
-  quick,
-  only = [],
-}: {
-  quick: boolean;
-  only?: readonly string[];
-}): Promise<void> {
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const size: Size = quick
     ? { keys: 1000, rounds: 1, windowMs: 200 }
     : { keys: 1_000_000, rounds: 3, windowMs: 30_000 };
@@ -45,13 +40,7 @@ export async function run({
 }
 
 async function measure(kind: ServerKind, { keys, rounds, windowMs }: Size): Promise<TableRow> {
-  const fleet = new Fleet();
-  try {
-    const [server] = await fleet.start(
-      [kind],
-      ['--cluster-slot-stats-enabled', 'yes', '--save', ''],
-    );
-    await formClusterByHand([server]);
+  return withServers([kind], ['--cluster-slot-stats-enabled', 'yes'], async ([server]) => {
     await fill(server.port, keys, { valueBytes: VALUE_BYTES });
     const load = new PacedLoad(server.port, keys, VALUE_BYTES);
     await load.start();
@@ -79,9 +68,7 @@ async function measure(kind: ServerKind, { keys, rounds, windowMs }: Size): Prom
       watched: median(watched).toFixed(2),
       cost: median(watched.map((percent, round) => percent - alone[round])).toFixed(2),
     };
-  } finally {
-    await fleet.dispose();
-  }
+  });
 }
 
 async function percentOfCore(pid: number, windowMs: number): Promise<number> {

@@ -4,15 +4,13 @@
 
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { cpuSeconds, residentBytes } from '../../../scripts/bench/peers.ts';
+import { cpuSeconds, residentBytes } from '../../../scripts/bench/costs.ts';
+import { PAIR, STANDALONE } from '../../../scripts/bench/peers.ts';
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { type Reply, RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
-import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
-import {
-  type ServerProcess,
-  slotmeshNode,
-} from '../../../scripts/testing/servers/server-process.ts';
+import { withFleet } from '../../../scripts/testing/servers/fleet.ts';
+import { infoNumber } from '../../../scripts/testing/servers/plain-servers.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { CacheWorkload, type Item, KINDS, kindOf } from './support/cache-workload.ts';
 
 const MIB: number = 2 ** 20;
@@ -25,20 +23,16 @@ const QUICK_BATCHES = 9;
 const SETTLE_MS = 2000;
 
 export async function run({ quick }: { quick: boolean }): Promise<void> {
-  const problem = process.platform === 'linux' ? ensureNewerServers(console.log) : 'needs Linux';
-  if (problem !== null) throw new Error(problem);
+  if (process.platform !== 'linux') throw new Error('needs Linux');
   const minutes = quick ? 0 : Number(process.env.CACHE_MINUTES ?? 20);
   if (!(minutes >= 0)) throw new Error('CACHE_MINUTES must be a number of minutes');
   const cacheBytes = (quick ? 24 : 256) * MIB;
   const phases = Math.max(KINDS.length, Math.round(minutes));
-  const fleet = new Fleet();
   const caches: Cache[] = [];
-  try {
-    const common = ['--cluster-enabled', 'no', '--repl-diskless-sync-delay', '0'];
-    const limit = ['--maxmemory', String(cacheBytes), '--maxmemory-policy', 'allkeys-lru'];
-    const file = ['--appendonly', 'yes', '--auto-aof-rewrite-percentage', '0'];
-    const primaries = await fleet.start([slotmeshNode, VALKEY_9], [...common, ...limit, ...file]);
-    const replicas = await fleet.start([slotmeshNode, VALKEY_9], common);
+  const limit = ['--maxmemory', String(cacheBytes), '--maxmemory-policy', 'allkeys-lru'];
+  const file = ['--appendonly', 'yes', '--auto-aof-rewrite-percentage', '0'];
+  await withFleet(PAIR, [...STANDALONE, ...limit, ...file], async (primaries, fleet) => {
+    const replicas = await fleet.start(PAIR, STANDALONE);
     for (const [i, primary] of primaries.entries()) {
       caches.push(new Cache(primary, replicas[i], await RespConnection.open(primary.port)));
     }
@@ -54,10 +48,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     table(rows);
     const misses = await report(caches, cacheBytes, idleBytes);
     if (!quick && misses.length > 0) throw new Error(misses.join('; '));
-  } finally {
-    for (const { connection } of caches) connection.close();
-    await fleet.dispose();
-  }
+  });
 }
 
 /** A server, its replica, and the application that reads through it. */
@@ -76,18 +67,11 @@ class Cache {
 
   /** Reads items, and stores those that are missing. */
   async readThrough(items: readonly Item[], workload: CacheWorkload): Promise<void> {
-    const replies = await this.#callAll(items.map(({ kind, key }) => kind.read(key)));
+    const replies = await this.connection.pipeline(items.map(({ kind, key }) => kind.read(key)));
     const missing = items.filter((_, i) => !isHit(replies[i]));
     this.reads += items.length;
     this.hits += items.length - missing.length;
-    await this.#callAll(missing.flatMap((item) => workload.commandsOf(item)));
-  }
-
-  async #callAll(commands: readonly (readonly (string | number)[])[]): Promise<Reply[]> {
-    return (await this.connection.callAll(commands)).map((reply) => {
-      if (reply instanceof Error) throw new Error(`${this.server.kind.name}: ${reply.message}`);
-      return reply;
-    });
+    await this.connection.pipeline(missing.flatMap((item) => workload.commandsOf(item)));
   }
 
   /** Begins a save, a rewrite or a full synchronization, in turn. One that is still running is left alone. */
@@ -103,11 +87,6 @@ class Cache {
     } catch (error) {
       if (!/already in progress|LOADING/.test(String(error))) throw error;
     }
-  }
-
-  async info(field: string): Promise<number> {
-    const text = await this.server.text('INFO', 'everything');
-    return Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(text)?.[1]);
   }
 }
 
@@ -170,8 +149,8 @@ async function report(
   for (const cache of [ours, theirs]) {
     const { kind, pid } = cache.server;
     console.log(
-      `${kind.name}: ${await cache.info('rdb_saves')} saves, ${await cache.info('aof_rewrites')} rewrites, ` +
-        `${await cache.info('sync_full')} full synchronizations, ${Math.round(cpuSeconds(pid))} s of CPU`,
+      `${kind.name}: ${await infoNumber(cache.server, 'rdb_saves')} saves, ${await infoNumber(cache.server, 'aof_rewrites')} rewrites, ` +
+        `${await infoNumber(cache.server, 'sync_full')} full synchronizations, ${Math.round(cpuSeconds(pid))} s of CPU`,
     );
   }
   return [

@@ -1,19 +1,20 @@
 // What durable writes cost: SETs of 50 clients at a primary with two replicas. Ours with the mode and without it, and Valkey 9.1 with
 // WAIT after each write. redis-benchmark cannot send that, so all get the same load from this process.
 
-import { open, SetBatch } from '../../../scripts/bench/peers.ts';
-import { median, ratio, table } from '../../../scripts/bench-kit.ts';
-import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { SetBatch } from '../../../scripts/bench/loads.ts';
+import { withClusters } from '../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import { ratio, table } from '../../../scripts/bench-kit.ts';
+import { openSocket } from '../../../scripts/testing/clients/resp-client.ts';
+import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
-import { inTurn } from './support/replicated.ts';
 
 const REPLICAS = 2;
 const CLIENTS = 50;
 const VALUE_BYTES = 64;
 const KEYS = 10_000;
-const FULL = { warmUps: 2, rounds: 9, roundMs: 3000 };
-const QUICK = { warmUps: 0, rounds: 1, roundMs: 50 };
+const FULL = { warmUpRounds: 2, rounds: 9, rotates: true, roundMs: 3000 };
+const QUICK = { rounds: 1, roundMs: 50 };
 
 const WAIT = `*3\r\n$4\r\nWAIT\r\n$1\r\n${REPLICAS}\r\n$1\r\n0\r\n`;
 /** When a client sends WAIT: never, in the packet of its write, or when it has the reply to that. */
@@ -28,36 +29,28 @@ const VARIANTS = [
 ] as const;
 
 export async function run({ quick }: { readonly quick: boolean }): Promise<void> {
-  const problem = ensureNewerServers(console.log);
-  if (problem !== null) throw new Error(problem);
-  const { warmUps, rounds, roundMs } = quick ? QUICK : FULL;
-  const clusters: ReplicaCluster[] = [];
-  const rates: number[][] = VARIANTS.map(() => []);
-  try {
-    for (const { kind, durable } of VARIANTS) {
-      const shape = { primaries: 1, replicasPerPrimary: REPLICAS, nodeTimeoutMs: 15_000 };
-      clusters.push(await ReplicaCluster.start({ kind, durable, ...shape }));
-    }
-    for (let round = -warmUps; round < rounds; round++) {
-      for (const [i, { waiting }] of inTurn([...VARIANTS.entries()], round)) {
-        const rate = await writesPerSecond(clusters[i].members[0].server.port, waiting, roundMs);
-        await clusters[i].untilSettled({ atRest: true });
-        if (round >= 0) rates[i].push(rate);
-      }
-    }
+  const size = quick ? QUICK : FULL;
+  const shape = { primaries: 1, replicasPerPrimary: REPLICAS, nodeTimeoutMs: 15_000 };
+  const wanted = VARIANTS.map(({ kind, durable }) => ({ kind, durable, ...shape }));
+  const rates = await withClusters(wanted, async (clusters) => {
+    const results = await takeTurns(clusters, size, async (cluster, { index }) => {
+      const { port } = cluster.members[0].server;
+      const rate = await writesPerSecond(port, VARIANTS[index].waiting, size.roundMs);
+      await cluster.untilSettled({ atRest: true });
+      return rate;
+    });
     const info = await clusters[0].members[0].server.text('INFO', 'slotmesh');
     if (!quick && !info.includes('durable_members_dropped:0')) {
       throw new Error('a replica was dropped, so some replies did not wait for it');
     }
-  } finally {
-    await Promise.all(clusters.map((cluster) => cluster.dispose()));
-  }
-  console.log(`SET by ${CLIENTS} clients, ${REPLICAS} replicas; medians of ${rounds} rounds`);
+    return results;
+  });
+  console.log(`SET by ${CLIENTS} clients, ${REPLICAS} replicas; medians of ${size.rounds} rounds`);
   table(
     VARIANTS.map(({ name }, i) => ({
       server: name,
-      'writes/s': Math.round(median(rates[i])),
-      'durable reaches': ratio(1, median(rates[i].map((rate, round) => rates[0][round] / rate))),
+      'writes/s': Math.round(rates.median(i)),
+      'durable reaches': ratio(1, rates.ratio(0, i)),
     })),
   );
 }
@@ -69,7 +62,7 @@ async function writesPerSecond(port: number, waiting: Waiting, forMs: number): P
     return Buffer.concat([batch.from(key), Buffer.from(waiting === 'pipelined' ? WAIT : '')]);
   });
   const expected = waiting === 'never' ? '+OK\r\n' : `+OK\r\n:${REPLICAS}\r\n`;
-  const sockets = await Promise.all(Array.from({ length: CLIENTS }, () => open(port)));
+  const sockets = await Promise.all(Array.from({ length: CLIENTS }, () => openSocket(port)));
   const startMs = performance.now();
   let count = 0;
   const clients = sockets.map((socket) => {

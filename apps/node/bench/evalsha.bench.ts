@@ -1,14 +1,14 @@
 // Lua scripts: CPU time that the server's process spends on an EVALSHA, as a share of what Valkey spends. The scripts of `bullmq` are
 // those of the installed package. redis-benchmark.bench.ts has a script with one GET.
 
-import { encodeCommand } from '@slotmesh/resp';
-import { cpuMicroseconds, type Pair, withPair } from '../../../scripts/bench/peers.ts';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import { type Reply, RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
+import { sendChecked } from '../../../scripts/bench/loads.ts';
+import { PAIR, withServers } from '../../../scripts/bench/peers.ts';
+import { Rounds, takeTurns } from '../../../scripts/bench/rounds.ts';
+import { type BenchOptions, table } from '../../../scripts/bench-kit.ts';
+import type { Reply } from '../../../scripts/testing/clients/resp-connection.ts';
 import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { type JobCommands, recordJobCommands, type Word } from './support/bullmq-commands.ts';
 
-const CONNECTIONS = 50;
 const PIPELINE = 16;
 const ROUNDS = 7;
 /** JavaScript's compiler works on a long script for some fifty thousand calls. */
@@ -20,7 +20,7 @@ interface Load {
   readonly count: number;
   /** Prepares a server for `count` commands, and gives the command number `i`. */
   prepare(server: ServerProcess, count: number): Promise<(i: number) => readonly Word[]>;
-  readonly isExpected: (reply: Reply | Error) => boolean;
+  readonly isExpected: (reply: Reply) => boolean;
 }
 
 const FIBONACCI = `
@@ -57,7 +57,7 @@ const recorded = new Map<ServerProcess, JobCommands>();
 const job = (
   what: string,
   action: keyof JobCommands,
-  isExpected: (reply: Reply | Error) => boolean,
+  isExpected: (reply: Reply) => boolean,
 ): Load => ({
   what,
   count: 5000,
@@ -84,66 +84,24 @@ const LOADS: readonly Load[] = [
 ];
 
 /** Prints a row per script: medians of rounds in which the two servers take turns. */
-export async function run({
-  quick,
-  only = [],
-}: {
-  readonly quick: boolean;
-  readonly only?: readonly string[];
-}): Promise<void> {
-  await withPair(async (pair) => {
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
+  await withServers(PAIR, [], async (pair) => {
     const loads = LOADS.filter(
       ({ what }) => only.length === 0 || only.some((word) => what.includes(word)),
     );
-    const samples = loads.map(() => [] as (readonly [number, number])[]);
-    for (let round = quick ? 0 : -WARM_UP_ROUNDS; round < (quick ? 1 : ROUNDS); round++) {
-      for (const [i, load] of loads.entries()) {
-        const sample = await measure(pair, load, quick ? 2 * PIPELINE : load.count);
-        if (round >= 0) samples[i].push(sample);
-      }
-    }
-    table(loads.map(({ what }, i) => rowOf(what, samples[i])));
+    // A round has all loads in their order, each on both servers.
+    const turns = loads.flatMap((load) => pair.map((server) => ({ load, server })));
+    const options = { rounds: ROUNDS, warmUpRounds: WARM_UP_ROUNDS, quick };
+    const { samples } = await takeTurns(turns, options, async ({ load, server }) => {
+      const count = quick ? 2 * PIPELINE : load.count;
+      const command = await load.prepare(server, count);
+      return sendChecked(server, { ...load, count, pipeline: PIPELINE, command });
+    });
+    table(
+      loads.map(({ what }, i) => ({
+        script: what,
+        ...new Rounds(samples.slice(2 * i, 2 * i + 2)).cells('CPU us/command', 'Valkey CPU'),
+      })),
+    );
   });
-}
-
-function rowOf(what: string, samples: readonly (readonly [number, number])[]): TableRow {
-  return {
-    script: what,
-    'CPU us/command': median(samples.map(([ours]) => ours)).toFixed(2),
-    'Valkey CPU': median(samples.map(([, theirs]) => theirs)).toFixed(2),
-    'CPU ratio': `${median(samples.map(([ours, theirs]) => ours / theirs)).toFixed(2)}x`,
-  };
-}
-
-/** CPU time per command on both servers, microseconds. */
-async function measure(
-  [ours, theirs]: Pair,
-  load: Load,
-  count: number,
-): Promise<readonly [number, number]> {
-  return [await cpuPerCommand(ours, load, count), await cpuPerCommand(theirs, load, count)];
-}
-
-async function cpuPerCommand(server: ServerProcess, load: Load, count: number): Promise<number> {
-  const commandOf = await load.prepare(server, count);
-  const connections = await Promise.all(
-    Array.from({ length: CONNECTIONS }, () => RespConnection.open(server.port)),
-  );
-  let next = 0;
-  const send = async (connection: RespConnection): Promise<void> => {
-    while (next < count) {
-      const size = Math.min(PIPELINE, count - next);
-      const commands = Array.from({ length: size }, () => encodeCommand(commandOf(next++)));
-      for (const reply of await connection.exchange(Buffer.concat(commands), size)) {
-        if (!load.isExpected(reply)) {
-          throw new Error(`${load.what}: ${server.kind.name} has answered ${String(reply)}`);
-        }
-      }
-    }
-  };
-  const before = cpuMicroseconds(server.pid);
-  await Promise.all(connections.map(send));
-  const cpuUs = cpuMicroseconds(server.pid) - before;
-  for (const connection of connections) connection.close();
-  return cpuUs / count;
 }

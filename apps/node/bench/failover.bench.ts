@@ -2,27 +2,38 @@
 // Three primaries with a replica each; a client asks the replica every few milliseconds.
 
 import { seededRandom } from '@slotmesh/machine';
-import { median, table } from '../../../scripts/bench-kit.ts';
-import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { PAIR, withClusters } from '../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import { type BenchOptions, median, table } from '../../../scripts/bench-kit.ts';
+import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { killPrimary } from '../test/support/replicas/trials/killed-primary.ts';
-import { ELECTIONS, inTurn, type Variant } from './support/replicated.ts';
 
 const NODE_TIMEOUTS_MS = [2000, 5000];
 const ROUNDS = 10;
+/** Our default strategy is compatible with all versions. The last kind has the elections of Valkey 9. */
+const KINDS = [
+  ...PAIR,
+  {
+    ...slotmeshNode,
+    name: `${slotmeshNode.name}, valkey9`,
+    directives: ['--slotmesh-election-strategy', 'valkey9'],
+  },
+];
 
-export async function run({
-  quick,
-  variants = ELECTIONS,
-}: {
-  quick: boolean;
-  variants?: readonly Variant[];
-}): Promise<void> {
+export async function run({ quick }: BenchOptions): Promise<void> {
   const rounds = quick ? 1 : ROUNDS;
   const rows = [];
   for (const nodeTimeoutMs of quick ? [500] : NODE_TIMEOUTS_MS) {
-    const times = await measure(variants, nodeTimeoutMs, rounds);
-    for (const { name } of variants) {
-      const seconds = (times.get(name) ?? []).map((ms) => ms / 1000);
+    const random = seededRandom(nodeTimeoutMs);
+    const leadsMs = Array.from({ length: rounds }, () => random.below(nodeTimeoutMs));
+    const wanted = KINDS.map((kind) => ({ kind, nodeTimeoutMs }));
+    const { samples } = await withClusters(wanted, (clusters) =>
+      takeTurns(clusters, { rounds, rotates: true }, (cluster, { round }) =>
+        killPrimary(cluster, { leadMs: leadsMs[round], shard: round % cluster.shards.length }),
+      ),
+    );
+    for (const [i, { name }] of KINDS.entries()) {
+      const seconds = samples[i].map((ms) => ms / 1000);
       rows.push({
         'node timeout ms': nodeTimeoutMs,
         server: name,
@@ -34,31 +45,4 @@ export async function run({
   }
   console.log(`kill -9 of a primary to the first write to its slots, ${rounds} times each`);
   table(rows);
-}
-
-async function measure(
-  variants: readonly Variant[],
-  nodeTimeoutMs: number,
-  rounds: number,
-): Promise<Map<string, number[]>> {
-  const clusters = new Map<Variant, ReplicaCluster>();
-  const times = new Map<string, number[]>();
-  const random = seededRandom(nodeTimeoutMs);
-  try {
-    for (const variant of variants) {
-      const { kind, args } = variant;
-      clusters.set(variant, await ReplicaCluster.start({ kind, args, nodeTimeoutMs }));
-    }
-    for (let round = 0; round < rounds; round++) {
-      const leadMs = random.below(nodeTimeoutMs);
-      for (const variant of inTurn(variants, round)) {
-        const cluster = clusters.get(variant) as ReplicaCluster;
-        const ms = await killPrimary(cluster, { leadMs, shard: round % cluster.shards.length });
-        times.set(variant.name, [...(times.get(variant.name) ?? []), ms]);
-      }
-    }
-  } finally {
-    await Promise.all([...clusters.values()].map((cluster) => cluster.dispose()));
-  }
-  return times;
 }

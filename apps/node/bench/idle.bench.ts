@@ -4,14 +4,14 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { cpuSeconds, residentBytes } from '../../../scripts/bench/peers.ts';
-import { type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { cpuSeconds, residentBytes, sumOver } from '../../../scripts/bench/costs.ts';
+import { PAIR } from '../../../scripts/bench/peers.ts';
+import { type BenchOptions, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
-import { runRedisCli } from '../../../scripts/testing/redis-server.ts';
+import { outputOf } from '../../../scripts/testing/redis-server.ts';
 import { clusterInfo } from '../../../scripts/testing/servers/cluster-view.ts';
-import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
-import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
-import { REPLICATED, type Variant } from './support/replicated.ts';
+import { withFleet } from '../../../scripts/testing/servers/fleet.ts';
+import type { ServerKind, ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 
 const NODES = 6;
 const PRIMARIES = 3;
@@ -21,68 +21,48 @@ const SETTLE_MS = 10_000;
 const WINDOW_MS = 30_000;
 const SLOTS_CALLS = 20;
 
-type Layout = 'three ranges' | 'single slots';
+const LAYOUTS = ['three ranges', 'single slots'] as const;
+type Layout = (typeof LAYOUTS)[number];
 
-export async function run({
-  quick,
-  variants = REPLICATED,
-  layouts = ['three ranges', 'single slots'],
-}: {
-  quick: boolean;
-  variants?: readonly Variant[];
-  layouts?: readonly Layout[];
-}): Promise<void> {
+export async function run({ quick }: BenchOptions): Promise<void> {
   const rows: TableRow[] = [];
-  for (const layout of layouts) {
-    for (const variant of variants) rows.push(await measure(variant, layout, quick));
+  for (const layout of LAYOUTS) {
+    for (const kind of PAIR) rows.push(await measure(kind, layout, quick));
   }
   console.log(`${NODES} idle nodes together, node timeout ${NODE_TIMEOUT_MS / 1000} s`);
   table(rows);
 }
 
-async function measure(variant: Variant, layout: Layout, quick: boolean): Promise<TableRow> {
-  const fleet = new Fleet();
-  try {
-    const servers = await fleet.start(
-      Array.from({ length: NODES }, () => variant.kind),
-      ['--cluster-node-timeout', String(NODE_TIMEOUT_MS), ...variant.args],
-    );
+async function measure(kind: ServerKind, layout: Layout, quick: boolean): Promise<TableRow> {
+  const args = ['--cluster-node-timeout', String(NODE_TIMEOUT_MS)];
+  return withFleet(Array(NODES).fill(kind), args, async (servers) => {
     const startMs = performance.now();
     if (layout === 'three ranges') await createByRedisCli(servers);
     else await dealOutSingleSlots(servers);
     await untilOk(servers);
     const formedMs = performance.now() - startMs;
     await delay(quick ? 0 : SETTLE_MS);
-    const before = sum(servers, cpuSeconds);
+    const before = sumOver(servers, cpuSeconds);
     const beforeMs = performance.now();
     await delay(quick ? 100 : WINDOW_MS);
     const seconds = (performance.now() - beforeMs) / 1000;
-    const cpuMs = (sum(servers, cpuSeconds) - before) * 1000;
-    const memoryMb = sum(servers, residentBytes) / 2 ** 20;
+    const cpuMs = (sumOver(servers, cpuSeconds) - before) * 1000;
+    const memoryMb = sumOver(servers, residentBytes) / 2 ** 20;
     return {
       slots: layout,
-      server: variant.name,
+      server: kind.name,
       'until ok s': (formedMs / 1000).toFixed(2),
       'CPU ms/s': (cpuMs / seconds).toFixed(1),
       'memory MB': memoryMb.toFixed(0),
       'CLUSTER SLOTS ms': (await slotsCallMs(servers[0], quick ? 1 : SLOTS_CALLS)).toFixed(2),
     };
-  } finally {
-    await fleet.dispose();
-  }
-}
-
-function sum(servers: readonly ServerProcess[], of: (pid: number) => number): number {
-  return servers.reduce((total, { pid }) => total + of(pid), 0);
+  });
 }
 
 async function createByRedisCli(servers: readonly ServerProcess[]): Promise<void> {
   const addresses = servers.map(({ address }) => address);
-  const { code, stdout, stderr } = await runRedisCli(
-    ['--cluster', 'create', ...addresses, '--cluster-replicas', '1', '--cluster-yes'],
-    { timeoutMs: 90_000 },
-  );
-  if (code !== 0) throw new Error(`redis-cli --cluster create: ${code}\n${stdout}\n${stderr}`);
+  const args = ['--cluster', 'create', ...addresses, '--cluster-replicas', '1', '--cluster-yes'];
+  await outputOf('redis-cli', args, { timeoutMs: 90_000 });
 }
 
 async function dealOutSingleSlots(servers: readonly ServerProcess[]): Promise<void> {

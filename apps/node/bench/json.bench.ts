@@ -1,17 +1,17 @@
 // JSON documents: CPU time per command and memory, beside Valkey 9.1 with valkey-json. SLOTMESH_BENCH_JSON_MODULE is the path of that
 // module; without it only our node runs. `--only=SET,memory` chooses rows.
 
-import { encodeCommand } from '@slotmesh/resp';
-import { cpuMicroseconds, keyName, withServers } from '../../../scripts/bench/peers.ts';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
-import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+import { keyName, sendChecked } from '../../../scripts/bench/loads.ts';
+import { type Servers, withServers } from '../../../scripts/bench/peers.ts';
+import { type Rounds, takeTurns } from '../../../scripts/bench/rounds.ts';
+import { type BenchOptions, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+import { infoNumber } from '../../../scripts/testing/servers/plain-servers.ts';
 import {
   type ServerProcess,
   slotmeshNode,
 } from '../../../scripts/testing/servers/server-process.ts';
 
-const CONNECTIONS = 50;
 const PIPELINE = 16;
 const COMMANDS = 16_000;
 const WARM_UP_ROUNDS = 5;
@@ -113,22 +113,19 @@ const LOADS: readonly Load[] = [
 ];
 
 /** Prints medians of rounds in which the servers take turns. */
-export async function run({
-  quick,
-  only = [],
-}: {
-  readonly quick: boolean;
-  readonly only?: readonly string[];
-}): Promise<void> {
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const isChosen = (what: string): boolean =>
     only.length === 0 || only.some((word) => what.includes(word));
-  await withJsonServers(async (servers) => {
+  const module = process.env.SLOTMESH_BENCH_JSON_MODULE;
+  const peers = module ? [{ ...VALKEY_9, directives: ['--loadmodule', module] }] : [];
+  await withServers([slotmeshNode, ...peers], [], async (servers) => {
     const rows: TableRow[] = [];
     // Memory comes first, while no deleted value is waiting to be freed.
     for (const [name, make] of isChosen('memory') ? Object.entries(DOCUMENTS) : []) {
-      const bytes: number[] = [];
-      for (const server of servers) bytes.push(await bytesPerDocument(server, make(), quick));
-      rows.push(rowOf(`bytes of memory, ${name}`, [bytes]));
+      const bytes = await takeTurns(servers, { rounds: 1 }, (one) =>
+        bytesPerDocument(one, make(), quick),
+      );
+      rows.push(rowOf(`bytes of memory, ${name}`, bytes));
     }
     for (const load of LOADS)
       if (isChosen(load.what)) rows.push(await cpuRow(servers, load, quick));
@@ -136,36 +133,17 @@ export async function run({
   });
 }
 
-async function withJsonServers(
-  work: (servers: readonly ServerProcess[]) => Promise<void>,
-): Promise<void> {
-  const module = process.env.SLOTMESH_BENCH_JSON_MODULE;
-  if (!module) return withServers([slotmeshNode], work);
-  const problem = ensureNewerServers(console.log);
-  if (problem !== null) throw new Error(problem);
-  return withServers([slotmeshNode], ([ours]) =>
-    withServers([VALKEY_9], ([theirs]) => work([ours, theirs]), ['--loadmodule', module]),
-  );
-}
-
-async function cpuRow(
-  servers: readonly ServerProcess[],
-  load: Load,
-  quick: boolean,
-): Promise<TableRow> {
+async function cpuRow(servers: Servers, load: Load, quick: boolean): Promise<TableRow> {
   const count = quick ? PIPELINE : COMMANDS;
   for (const server of servers) {
     if (load.large) await server.call('JSON.SET', 'large', '$', load.large());
     else await send(server, Math.min(count, KEYS), LOADS[0].command);
   }
-  const rounds: number[][] = [];
-  while (rounds.length < (quick ? 1 : WARM_UP_ROUNDS + ROUNDS)) {
-    const round: number[] = [];
-    const command = (i: number): string[] => load.command(rounds.length * count + i);
-    for (const server of servers) round.push(await send(server, count, command));
-    rounds.push(round);
-  }
-  return rowOf(`us of CPU, ${load.what}`, rounds.slice(-ROUNDS));
+  const turns = { rounds: ROUNDS, warmUpRounds: WARM_UP_ROUNDS, quick };
+  const results = await takeTurns(servers, turns, (server, { round }) =>
+    send(server, count, (i) => load.command((quick ? 0 : WARM_UP_ROUNDS + round) * count + i)),
+  );
+  return rowOf(`us of CPU, ${load.what}`, results);
 }
 
 async function bytesPerDocument(
@@ -173,54 +151,22 @@ async function bytesPerDocument(
   text: string,
   quick: boolean,
 ): Promise<number> {
-  const used = async (): Promise<number> =>
-    Number(/used_memory:(\d+)/.exec(await server.text('INFO', 'memory'))?.[1]);
   const count = quick ? 1 : Math.round(FILL_BYTES / text.length);
-  const before = await used();
+  const before = await infoNumber(server, 'used_memory');
   await send(server, count, (i) => ['JSON.SET', keyName(i, `${text.length}:`), '$', text]);
-  return ((await used()) - before) / count;
+  return ((await infoNumber(server, 'used_memory')) - before) / count;
 }
 
 /** Returns the server's CPU time per command in microseconds. */
-async function send(
-  server: ServerProcess,
-  count: number,
-  command: (i: number) => string[],
-): Promise<number> {
-  const batches = range(Math.ceil(count / PIPELINE), (batch) => {
-    const size = Math.min(PIPELINE, count - batch * PIPELINE);
-    return {
-      size,
-      bytes: Buffer.concat(range(size, (i) => encodeCommand(command(batch * PIPELINE + i)))),
-    };
+function send(server: ServerProcess, count: number, command: Load['command']): Promise<number> {
+  return sendChecked(server, {
+    count,
+    pipeline: PIPELINE,
+    command,
+    isExpected: (it) => it !== null,
   });
-  const connections = await Promise.all(
-    range(Math.min(CONNECTIONS, batches.length), () => RespConnection.open(server.port)),
-  );
-  const work = async (connection: RespConnection): Promise<void> => {
-    for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) {
-      for (const reply of await connection.exchange(batch.bytes, batch.size)) {
-        if (reply === null || reply instanceof Error)
-          throw new Error(`${server.kind.name} has replied ${reply}`);
-      }
-    }
-  };
-  await Promise.all(
-    connections.map((connection) => connection.exchange(Buffer.from('PING\r\n'), 1)),
-  );
-  const before = cpuMicroseconds(server.pid);
-  await Promise.all(connections.map(work));
-  const cpuUs = cpuMicroseconds(server.pid) - before;
-  for (const connection of connections) connection.close();
-  return cpuUs / count;
 }
 
-function rowOf(what: string, rounds: readonly (readonly number[])[]): TableRow {
-  const row = { what, ours: median(rounds.map(([ours]) => ours)).toFixed(2) };
-  if (rounds[0].length === 1) return row;
-  return {
-    ...row,
-    'valkey-json': median(rounds.map(([, theirs]) => theirs)).toFixed(2),
-    ratio: `${median(rounds.map(([ours, theirs]) => ours / theirs)).toFixed(2)}x`,
-  };
+function rowOf(what: string, results: Rounds): TableRow {
+  return { what, ...results.cells('ours', 'valkey-json') };
 }

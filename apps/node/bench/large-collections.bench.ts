@@ -4,9 +4,11 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { type BenchOptions, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import type { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
-import { eventually } from '../../../scripts/testing/eventually.ts';
+import { eventually, until } from '../../../scripts/testing/eventually.ts';
+import { migrateSlots } from '../../../scripts/testing/servers/fleet.ts';
+import { infoNumber } from '../../../scripts/testing/servers/plain-servers.ts';
 import { MemoryWatch } from './support/memory-watch.ts';
 import { giveWay, WatchedNode } from './support/watched-node.ts';
 
@@ -68,11 +70,7 @@ const KINDS: readonly Kind[] = [
   },
 ];
 
-export async function run(options: {
-  readonly quick: boolean;
-  readonly only?: readonly string[];
-}): Promise<void> {
-  const { quick, only = [] } = options;
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const elements = quick ? 5 * BATCH : 10_000_000;
   let [node, other] = [await WatchedNode.start(8192, 16383), await WatchedNode.start(0, 8191)];
   try {
@@ -159,7 +157,8 @@ async function live(
     ),
     await measure('is deleted', node, () => remove(node, 'DEL', COPY)),
   ];
-  const moved = move(node, other);
+  const slot = keySlot(KEY);
+  const moved = migrateSlots(connection, other.connection, [slot, slot], { timeoutMs: 300_000 });
   rows.push(
     ...(await Promise.all([
       measure('moves to another node', node, () => moved),
@@ -170,16 +169,6 @@ async function live(
   return rows;
 }
 
-async function move(from: WatchedNode, to: WatchedNode): Promise<void> {
-  const [slot, id] = [keySlot(KEY), await to.connection.call('CLUSTER', 'MYID')];
-  await from.connection.call('CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', slot, slot, 'NODE', `${id}`);
-  const isOver = async (): Promise<void> => {
-    const [latest] = (await from.connection.call('CLUSTER', 'GETSLOTMIGRATIONS')) as unknown[][];
-    if (!latest.includes('success')) throw new Error(String(latest));
-  };
-  await eventually('the slot has moved', isOver, { timeoutMs: 300_000 });
-}
-
 async function send(
   connection: RespConnection,
   commandsFor: Kind['create'],
@@ -187,30 +176,20 @@ async function send(
   first: number,
   count: number,
 ): Promise<void> {
-  const underWay: Promise<void>[] = [];
+  const underWay: Promise<unknown>[] = [];
   for (let at = first; at < first + count; at += BATCH) {
     const commands: Command[] = [];
     for (let i = 0; i < BATCH; i += TOGETHER) commands.push(...commandsFor(key, at + i));
-    underWay.push(succeed(connection, commands));
+    underWay.push(connection.pipeline(commands));
     if (underWay.length === BATCHES_AHEAD) await underWay.shift();
   }
   await Promise.all(underWay);
 }
 
-async function succeed(connection: RespConnection, commands: readonly Command[]): Promise<void> {
-  for (const reply of await connection.callAll(commands)) if (reply instanceof Error) throw reply;
-}
-
 async function save(connection: RespConnection): Promise<void> {
   await connection.call('BGSAVE');
-  await eventually(
-    'the file is written',
-    async () => {
-      const isSaving = await infoNumber(connection, 'rdb_bgsave_in_progress');
-      if (isSaving !== 0) throw new Error('it is being written');
-    },
-    { timeoutMs: 300_000 },
-  );
+  const isWritten = async () => (await infoNumber(connection, 'rdb_bgsave_in_progress')) === 0;
+  await until('the file is written', isWritten, { timeoutMs: 300_000 });
 }
 
 /** Runs a command that deletes keys, and waits until their memory is free. */
@@ -222,9 +201,4 @@ async function free(connection: RespConnection, command: Command): Promise<void>
     usedBytes = await infoNumber(connection, 'used_memory');
     if (usedBytes < before) throw new Error(`${usedBytes} bytes are used`);
   });
-}
-
-async function infoNumber(connection: RespConnection, name: string): Promise<number> {
-  const info = String(await connection.call('INFO', 'everything'));
-  return Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(info)?.[1]);
 }

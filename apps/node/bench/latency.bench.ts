@@ -3,8 +3,11 @@
 // the requests that came meanwhile.
 
 import type { Socket } from 'node:net';
-import { fill, keyName, open, SetBatch, withPair } from '../../../scripts/bench/peers.ts';
-import { median, table } from '../../../scripts/bench-kit.ts';
+import { fill, keyName, SetBatch } from '../../../scripts/bench/loads.ts';
+import { PAIR, withServers } from '../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import { quantile, table } from '../../../scripts/bench-kit.ts';
+import { openSocket } from '../../../scripts/testing/clients/resp-client.ts';
 import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 
 const CONNECTIONS = 20;
@@ -25,32 +28,26 @@ interface Latencies {
 }
 
 export async function run({ quick }: { quick: boolean }): Promise<void> {
-  const rounds = quick ? 1 : 3;
+  const turns = { rounds: 3, warmUpRounds: 1, rotates: true, quick };
   const seconds = quick ? 0.2 : SECONDS;
   const keys = quick ? 1000 : 100_000;
-  await withPair(async (pair) => {
-    const samples = new Map<ServerProcess, Latencies[]>(pair.map((server) => [server, []]));
-    // The first round warms up.
-    for (let round = -1; round < rounds; round++) {
-      for (const server of round % 2 === 0 ? pair : [...pair].reverse()) {
-        await fill(server.port, keys, { valueBytes: VALUE_BYTES });
-        const isWarmUp = round < 0 && !quick;
-        const sample = await measure(server, {
-          seconds: isWarmUp ? WARM_UP_SECONDS : seconds,
-          keys,
-        });
-        if (round >= 0) samples.get(server)?.push(sample);
-        await server.call('FLUSHALL');
-      }
-    }
+  await withServers(PAIR, [], async (pair) => {
+    const results = await takeTurns(pair, turns, async (server, { round }) => {
+      await fill(server.port, keys, { valueBytes: VALUE_BYTES });
+      const sample = await measure(server, {
+        seconds: round < 0 ? WARM_UP_SECONDS : seconds,
+        keys,
+      });
+      await server.call('FLUSHALL');
+      return sample;
+    });
     const loaded = seconds * LOADS_PER_SECOND * LOADED_AT_ONCE;
     console.log(
       `GET ${REQUESTS_PER_SECOND}/s over ${CONNECTIONS} connections, while ${loaded} keys are loaded in ${seconds} s; milliseconds`,
     );
     table(
-      pair.map((server) => {
-        const of = (field: keyof Latencies): string =>
-          median((samples.get(server) ?? []).map((sample) => sample[field])).toFixed(2);
+      pair.map((server, i) => {
+        const of = (field: keyof Latencies): string => results.of(field).median(i).toFixed(2);
         const [p50, p99, p999, max] = [of('p50'), of('p99'), of('p999'), of('max')];
         return { server: server.kind.name, p50: p50, p99: p99, 'p99.9': p999, max };
       }),
@@ -69,8 +66,8 @@ async function measure(
     return `*2\r\n$3\r\nGET\r\n$${key.length}\r\n${key}\r\n`;
   });
   const sockets: Socket[] = [];
-  for (let i = 0; i < CONNECTIONS; i++) sockets.push(await open(server.port));
-  const loader = await open(server.port);
+  for (let i = 0; i < CONNECTIONS; i++) sockets.push(await openSocket(server.port));
+  const loader = await openSocket(server.port);
   try {
     await new Promise<void>((resolve, reject) => {
       const startMs = performance.now() + 5;
@@ -111,7 +108,6 @@ async function measure(
   } finally {
     for (const socket of [...sockets, loader]) socket.removeAllListeners('close').destroy();
   }
-  latencies.sort();
-  const at = (share: number): number => latencies[Math.min(total - 1, Math.floor(total * share))];
-  return { p50: at(0.5), p99: at(0.99), p999: at(0.999), max: latencies[total - 1] };
+  const at = (share: number): number => quantile(latencies, share);
+  return { p50: at(0.5), p99: at(0.99), p999: at(0.999), max: at(1) };
 }

@@ -1,19 +1,15 @@
 // What keys, collections and connections cost: resident memory of the server's process above what the empty server takes, ours
 // and Valkey's; also the throughput of a thousand connections that are all busy.
 
-import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  benchmark,
-  fill,
-  keyName,
-  open,
-  type Pair,
-  residentBytes,
-  withPair,
-} from '../../../scripts/bench/peers.ts';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { residentBytes } from '../../../scripts/bench/costs.ts';
+import { benchmark, fill, keyName, openClients } from '../../../scripts/bench/loads.ts';
+import { PAIR, type Servers, withServers } from '../../../scripts/bench/peers.ts';
+import { type Rounds, takeTurns } from '../../../scripts/bench/rounds.ts';
+import { type TableRow, table } from '../../../scripts/bench-kit.ts';
+import type { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
+import { infoNumber } from '../../../scripts/testing/servers/plain-servers.ts';
 import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 
 const VALUE_BYTES = 64;
@@ -28,24 +24,48 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   const busy = quick ? 50 : 1000;
   const settleMs = quick ? 0 : SETTLE_MS;
   const rows: TableRow[] = [];
-  // Fresh servers for each: memory that connections have left behind would be used again for keys.
-  await withPair(async (pair) => {
-    rows.push(
-      row(`bytes per key, ${keys} keys`, await each(pair, (one) => keyBytes(one, keys, settleMs))),
-    );
-    const rates = await busyRates(pair, busy, keys, quick);
-    rows.push(row(`GET requests/s, ${busy} busy connections`, rates));
-  });
-  await withPair(
-    async (pair) => {
-      const bytes = await each(pair, (one) => connectionBytes(one, idle, settleMs));
-      rows.push(row(`bytes per connection, ${idle} idle ones`, bytes));
-    },
-    ['--maxclients', '11000'],
+  const contentRows: TableRow[] = [];
+  const add = (what: string, of: Rounds) => rows.push({ what, ...of.cells('ours', 'Valkey', 0) });
+  const ofKeys: Part = async (pair) => {
+    add(`bytes per key, ${keys} keys`, await each(pair, (one) => keyBytes(one, keys, settleMs)));
+    const requests = quick ? 2000 : 100_000;
+    const load = {
+      words: ['GET', 'key:__rand_int__'],
+      requests,
+      connections: busy,
+      pipeline: 1,
+      keys,
+    };
+    const turns = { rounds: 3, warmUpRounds: 1, rotates: true, quick };
+    const results = await takeTurns(pair, turns, (one) => benchmark(one, load));
+    add(`GET requests/s, ${busy} busy connections`, results.of('perSecond'));
+  };
+  const ofConnections: Part = async (pair) => {
+    const bytes = await each(pair, (one) => connectionBytes(one, idle, settleMs));
+    add(`bytes per connection, ${idle} idle ones`, bytes);
+  };
+  const ofContents = [...CONTENTS, ...SMALL_CONTENTS].map(
+    (content): Part =>
+      async (pair) => {
+        contentRows.push(await contentRow(pair, content, quick, settleMs));
+      },
   );
+  // Each part gets fresh servers, because it would reuse the memory that the one before has left. The quick form needs no true results.
+  const parts = [ofConnections, ofKeys, ...ofContents];
+  for (const group of quick ? [parts] : parts.map((part) => [part])) {
+    await withServers(PAIR, ['--maxclients', '11000'], async (pair) => {
+      for (const part of group) {
+        await part(pair);
+        for (const server of pair) await server.call('FLUSHALL');
+      }
+    });
+  }
   table(rows);
-  await printCollections([...CONTENTS, ...SMALL_CONTENTS], quick, settleMs);
+  console.log();
+  table(contentRows);
 }
+
+type Part = (pair: Servers) => Promise<void>;
 
 /** Commands that fill a server with collections, and how many of them. Each has its key as the first argument. */
 interface Content {
@@ -113,33 +133,24 @@ const SMALL_CONTENTS: readonly Content[] = [
  * Fills each server twice. The first time includes what a process takes once, such as the compiled code of the commands. The second time shows
  * what the elements take.
  */
-async function printCollections(
-  contents: readonly Content[],
+async function contentRow(
+  pair: Servers,
+  content: Content,
   quick: boolean,
   settleMs: number,
-): Promise<void> {
-  const rows: TableRow[] = [];
-  for (const content of contents) {
-    // Fresh servers for each, as above.
-    await withPair(async (pair) => {
-      for (const server of pair) {
-        // Under load our process takes memory that does not depend on its data.
-        const load = { words: ['GET', 'none'], connections: 50, pipeline: 100, keys: 1 };
-        await benchmark(server, { ...load, requests: quick ? 1000 : WARM_UP_REQUESTS });
-      }
-      const fillWith = (suffix: string) => (server: ServerProcess) =>
-        filledMiB(server, { ...content, count: quick ? 10 : content.count }, suffix, settleMs);
-      const first = await each(pair, fillWith('a'));
-      const second = await each(pair, fillWith('b'));
-      rows.push({
-        'resident MiB, ours / Valkey': content.what,
-        'in an empty server': comparison(first),
-        'the same again': comparison(second),
-      });
-    });
+): Promise<TableRow> {
+  for (const server of pair) {
+    // Under load our process takes memory that does not depend on its data.
+    const load = { words: ['GET', 'none'], pipeline: 100, keys: 1 };
+    await benchmark(server, { ...load, requests: quick ? 1000 : WARM_UP_REQUESTS });
   }
-  console.log();
-  table(rows);
+  const fillWith = (suffix: string) => (server: ServerProcess) =>
+    filledMiB(server, { ...content, count: quick ? 10 : content.count }, suffix, settleMs);
+  return {
+    'resident MiB, ours / Valkey': content.what,
+    'in an empty server': comparison(await each(pair, fillWith('a'))),
+    'the same again': comparison(await each(pair, fillWith('b'))),
+  };
 }
 
 /** Resident memory that a content adds to a server. `suffix` ends its keys. */
@@ -161,24 +172,13 @@ async function filledMiB(
   return (residentBytes(server.pid) - before) / 2 ** 20;
 }
 
-function comparison([ours, theirs]: readonly [number, number]): string {
-  return `${ours.toFixed(1)} / ${theirs.toFixed(1)}, ${(ours / theirs).toFixed(2)}x`;
+function comparison(results: Rounds): string {
+  const { ours, theirs, ratio } = results.cells('ours', 'theirs', 1);
+  return `${ours} / ${theirs}, ${ratio}`;
 }
 
-async function each(
-  pair: Pair,
-  measure: (server: ServerProcess) => Promise<number>,
-): Promise<readonly [number, number]> {
-  return [await measure(pair[0]), await measure(pair[1])];
-}
-
-function row(what: string, [ours, theirs]: readonly [number, number]): TableRow {
-  return {
-    what,
-    ours: Math.round(ours),
-    Valkey: Math.round(theirs),
-    ratio: `${(ours / theirs).toFixed(2)}x`,
-  };
+function each(pair: Servers, measure: (one: ServerProcess) => Promise<number>): Promise<Rounds> {
+  return takeTurns(pair, { rounds: 1 }, measure);
 }
 
 async function keyBytes(server: ServerProcess, keys: number, settleMs: number): Promise<number> {
@@ -198,17 +198,14 @@ async function connectionBytes(
   count: number,
   settleMs: number,
 ): Promise<number> {
-  const clients = async (): Promise<number> =>
-    Number(/connected_clients:(\d+)/.exec(await server.text('INFO', 'clients'))?.[1]);
+  const clients = (): Promise<number> => infoNumber(server, 'connected_clients');
   const others = await clients();
   const before = residentBytes(server.pid);
-  const sockets: Socket[] = [];
+  const connections: RespConnection[] = [];
   try {
-    while (sockets.length < count) {
-      const some = Math.min(OPENED_AT_ONCE, count - sockets.length);
-      sockets.push(
-        ...(await Promise.all(Array.from({ length: some }, () => greeted(server.port)))),
-      );
+    while (connections.length < count) {
+      const some = Math.min(OPENED_AT_ONCE, count - connections.length);
+      connections.push(...(await openClients(server.port, some)));
     }
     await delay(settleMs);
     const connected = await clients();
@@ -217,38 +214,9 @@ async function connectionBytes(
     }
     return (residentBytes(server.pid) - before) / count;
   } finally {
-    for (const socket of sockets) socket.destroy();
+    for (const connection of connections) connection.close();
     await eventually('the clients are gone', async () => {
       if ((await clients()) > others) throw new Error('some are left');
     });
   }
-}
-
-async function greeted(port: number): Promise<Socket> {
-  const socket = await open(port);
-  await new Promise<void>((resolve, reject) => {
-    socket.once('data', () => resolve());
-    socket.once('close', () => reject(new Error('the server closed the connection')));
-    socket.write('PING\r\n');
-  });
-  return socket;
-}
-
-async function busyRates(
-  pair: Pair,
-  connections: number,
-  keys: number,
-  quick: boolean,
-): Promise<readonly [number, number]> {
-  const rates: [number[], number[]] = [[], []];
-  for (let round = -1; round < (quick ? 1 : 3); round++) {
-    for (const i of round % 2 === 0 ? [0, 1] : [1, 0]) {
-      const words = ['GET', 'key:__rand_int__'];
-      const requests = quick ? 2000 : 100_000;
-      const load = { words, requests, connections, pipeline: 1, keys };
-      const { perSecond } = await benchmark(pair[i], load);
-      if (round >= 0) rates[i].push(perSecond);
-    }
-  }
-  return [median(rates[0]), median(rates[1])];
 }

@@ -2,7 +2,7 @@
 // Nothing can be compared here: redis-server has no such loop to ask. The first writes have a row of their own: they run
 // in V8's interpreter, and what follows waits for its compiler.
 
-import { pump, SetBatch } from '../../../scripts/bench/peers.ts';
+import { pump, SetBatch } from '../../../scripts/bench/loads.ts';
 import { table } from '../../../scripts/bench-kit.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import { giveWay, type Pauses, WatchedNode } from './support/watched-node.ts';

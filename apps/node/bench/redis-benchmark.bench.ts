@@ -2,25 +2,27 @@
 // spends on a command, as a multiple of what Valkey 9.1 and Redis 8.8 spend.
 // `npm run bench -- redis-benchmark.bench.ts --only=HGET,SADD` measures the rows of those commands.
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
+import { cpuMicroseconds } from '../../../scripts/bench/costs.ts';
 import {
   benchmark,
-  cpuMicroseconds,
+  benchmarkArgs,
+  CONNECTIONS,
   fill,
   keyName,
-  withServers,
-} from '../../../scripts/bench/peers.ts';
-import { median } from '../../../scripts/bench-kit.ts';
-import { ensureNewerServers, REDIS_8, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+} from '../../../scripts/bench/loads.ts';
+import { withServers } from '../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import type { BenchOptions } from '../../../scripts/bench-kit.ts';
+import { REDIS_8, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import {
   type ServerProcess,
   slotmeshNode,
 } from '../../../scripts/testing/servers/server-process.ts';
 
 const PEERS = [VALKEY_9, REDIS_8];
-const CONNECTIONS = 50;
 /** Different numbers in the names of keys, fields and members. */
 const NAMES = 1_000_000;
 /** Elements that one command adds while a server is filled. */
@@ -160,23 +162,6 @@ async function prepare(
   await FILLS[words.find((word) => Object.hasOwn(FILLS, word)) ?? '']?.(server, names);
 }
 
-async function warmUp(
-  server: ServerProcess,
-  commandLoad: CommandLoad,
-  { names, quick }: { readonly names: number; readonly quick: boolean },
-): Promise<void> {
-  await prepare(server, commandLoad, names);
-  const requests = quick ? BATCH : WARM_UP_COMMANDS;
-  const { words } = commandLoad;
-  await benchmark(server, {
-    words,
-    requests,
-    connections: CONNECTIONS,
-    pipeline: 100,
-    keys: names,
-  });
-}
-
 /** CPU time that a server has used so far, and its calls of one command. The commands that a script calls do not count. */
 async function progress(
   server: ServerProcess,
@@ -199,15 +184,8 @@ async function slice(
   const { pipeline, names, ms } = options;
   const settleMs = Math.min(ms, SETTLE_MS);
   const idle = await progress(server, words[0]);
-  const client: ChildProcess = spawn(
-    'redis-benchmark',
-    [
-      ...['-h', '127.0.0.1', '-p', String(server.port), '--csv', '-r', String(names)],
-      ...['-c', String(CONNECTIONS), '-P', String(pipeline), '-n', String(2 ** 31 - 1)],
-      ...words,
-    ],
-    { stdio: ['ignore', 'ignore', 'inherit'] },
-  );
+  const args = benchmarkArgs(server.port, { words, pipeline, keys: names, requests: 2 ** 31 - 1 });
+  const client = spawn('redis-benchmark', args, { stdio: ['ignore', 'ignore', 'inherit'] });
   const closed = once(client, 'close');
   const progressAfter = async (waitMs: number): ReturnType<typeof progress> => {
     if (client.exitCode !== null) throw new Error(`redis-benchmark ended: ${words.join(' ')}`);
@@ -229,46 +207,14 @@ async function slice(
   }
 }
 
-/**
- * The servers take turns in short slices, so a change of the machine's speed affects all of them. Returns the median of our
- * times, and for each peer the median of the ratios within a round. The first server is ours.
- */
-async function compare(
-  servers: readonly ServerProcess[],
-  commandLoad: CommandLoad,
-  options: { readonly pipeline: number; readonly names: number; readonly quick: boolean },
-): Promise<{ oursUs: number; ratios: number[] }> {
-  const { pipeline, names, quick } = options;
-  const rounds: number[][] = [];
-  for (let round = 0; round < (quick ? 1 : SLICES); round++) {
-    const ms = quick ? 1 : SLICE_MS;
-    const times: number[] = [];
-    for (const server of servers) {
-      await prepare(server, commandLoad, names);
-      times.push(await slice(server, commandLoad, { pipeline, names, ms }));
-    }
-    rounds.push(times);
-  }
-  return {
-    oursUs: median(rounds.map(([ours]) => ours)),
-    ratios: PEERS.map((_, peer) => median(rounds.map((times) => times[0] / times[peer + 1]))),
-  };
-}
-
 const cells = (name: string, others: readonly string[]): string =>
   [name.padEnd(20), ...others.map((cell) => cell.padStart(24))].join('');
 
 /** Prints a row per command, each as soon as it is measured. */
-export async function run(options: {
-  readonly quick: boolean;
-  readonly only?: readonly string[];
-}): Promise<void> {
-  const { quick, only = [] } = options;
-  const problem = ensureNewerServers(console.log);
-  if (problem !== null) throw new Error(problem);
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const isWanted = ({ words }: CommandLoad): boolean =>
     only.length === 0 || only.some((word) => word.toUpperCase() === words[0]);
-  await withServers([slotmeshNode, ...PEERS], async (servers) => {
+  await withServers([slotmeshNode, ...PEERS], [], async (servers) => {
     const names = quick ? BATCH : NAMES;
     const peers = PEERS.map(({ name }) => name).join(' and of ');
     console.log(`Our CPU time per command in us, and as a multiple of that of ${peers}`);
@@ -279,11 +225,19 @@ export async function run(options: {
       ),
     );
     for (const commandLoad of LOADS.filter(isWanted)) {
-      for (const server of servers) await warmUp(server, commandLoad, { names, quick });
+      for (const server of servers) {
+        await prepare(server, commandLoad, names);
+        const requests = quick ? BATCH : WARM_UP_COMMANDS;
+        await benchmark(server, { ...commandLoad, requests, pipeline: 100, keys: names });
+      }
       const row: string[] = [];
       for (const pipeline of PIPELINES) {
-        const { oursUs, ratios } = await compare(servers, commandLoad, { pipeline, names, quick });
-        row.push([oursUs.toFixed(2), ...ratios.map((ratio) => `${ratio.toFixed(2)}x`)].join(' '));
+        const results = await takeTurns(servers, { rounds: SLICES, quick }, async (server) => {
+          await prepare(server, commandLoad, names);
+          return slice(server, commandLoad, { pipeline, names, ms: quick ? 1 : SLICE_MS });
+        });
+        const ratios = PEERS.map((_, peer) => `${results.ratio(0, peer + 1).toFixed(2)}x`);
+        row.push([results.median().toFixed(2), ...ratios].join(' '));
       }
       console.log(cells(commandLoad.what, row));
     }

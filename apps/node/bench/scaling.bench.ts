@@ -3,16 +3,13 @@
 // `--only=keys,clients,nodes` chooses among the three parts.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  benchmark,
-  cpuMicroseconds,
-  fill,
-  residentBytes,
-  withServers,
-} from '../../../scripts/bench/peers.ts';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import { RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
+import { cpuMicroseconds, cpuUsOf, residentBytes, sumOver } from '../../../scripts/bench/costs.ts';
+import { benchmark, fill, openClients } from '../../../scripts/bench/loads.ts';
+import { withServers } from '../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import { type BenchOptions, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
+import { BUS_PORT_OFFSET } from '../../../scripts/testing/ports.ts';
 import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
 import {
   type ServerProcess,
@@ -28,7 +25,6 @@ const ROUNDS = 5;
 const NODE_TIMEOUT_MS = 15_000;
 /** For a start and for forming a cluster. */
 const PATIENCE_MS = 300_000;
-const BUS_PORT_OFFSET = 10_000;
 /** After a cluster is formed: until its nodes have released what that took. */
 const SETTLE_MS = 10_000;
 /** One round of PINGs to every node. */
@@ -56,11 +52,7 @@ const PARTS: readonly Part[] = [
   { items: 'nodes', usual: 6, quick: 1, measure: costsOfNodes },
 ];
 
-export async function run(options: {
-  readonly quick: boolean;
-  readonly only?: readonly string[];
-}): Promise<void> {
-  const { quick, only = [] } = options;
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const rows: TableRow[] = [];
   for (const part of PARTS.filter(({ items }) => only.length === 0 || only.includes(items))) {
     const count = quick ? part.quick : part.usual;
@@ -83,11 +75,11 @@ async function measureBoth(part: Part, count: number, quick: boolean): Promise<C
   const once = await part.measure(count, quick, async (ofFew) => {
     const onceOfMany = await part.measure(FACTOR * count, quick, async (ofMany) => {
       for (const what of Object.keys(ofFew)) {
-        const rounds: number[][] = [];
-        while (rounds.length < (quick ? 1 : ROUNDS))
-          rounds.push([await ofFew[what](), await ofMany[what]()]);
-        few[what] = median(rounds.map((round) => round[0]));
-        many[what] = median(rounds.map((round) => round[1]));
+        const results = await takeTurns([ofFew, ofMany], { rounds: ROUNDS, quick }, (of) =>
+          of[what](),
+        );
+        few[what] = results.median(0);
+        many[what] = results.median(1);
       }
     });
     Object.assign(many, onceOfMany);
@@ -97,7 +89,7 @@ async function measureBoth(part: Part, count: number, quick: boolean): Promise<C
 
 async function costsOfKeys(keys: number, quick: boolean, compare: Compare): Promise<Costs> {
   const costs: Costs = {};
-  await withServers([slotmeshNode], async ([server]) => {
+  await withServers([slotmeshNode], [], async ([server]) => {
     // The first commands would pay for the compiler.
     await fill(server.port, quick ? 100 : 100_000, { valueBytes: VALUE_BYTES });
     await server.call('FLUSHALL');
@@ -108,8 +100,8 @@ async function costsOfKeys(keys: number, quick: boolean, compare: Compare): Prom
     );
     costs['us per SET of a new key'] = fillUs / keys;
     costs['resident bytes per key'] = (residentBytes(server.pid) - emptyBytes) / keys;
-    const load = { requests: quick ? 1000 : 1_000_000, connections: 50, pipeline: 16, keys };
-    await compare({ 'us per GET, pipeline 16': () => cpuUsPerGet(server, load) });
+    const load = { words: GET, requests: quick ? 1000 : 1_000_000, pipeline: 16, keys };
+    await compare({ 'us per GET, pipeline 16': async () => (await benchmark(server, load)).cpuUs });
     costs['us per key of SAVE'] = (await cpuUsOf([server], () => server.call('SAVE'))) / keys;
     await server.kill();
     server.spawn();
@@ -130,12 +122,12 @@ async function costsOfClients(
   quick: boolean,
   compare: Compare,
 ): Promise<Costs> {
-  await withServers([slotmeshNode], async ([server]) => {
+  await withServers([slotmeshNode], [], async ([server]) => {
     const keys = quick ? 100 : 100_000;
     await fill(server.port, keys, { valueBytes: VALUE_BYTES });
-    const load = { requests: quick ? 100 : 100_000, connections, pipeline: 1, keys };
+    const load = { words: GET, requests: quick ? 100 : 100_000, connections, pipeline: 1, keys };
     await compare({
-      'us per GET, no pipeline': () => cpuUsPerGet(server, load),
+      'us per GET, no pipeline': async () => (await benchmark(server, load)).cpuUs,
       'bytes of heap per connection': () => bytesPerConnection(server, connections),
     });
   });
@@ -159,31 +151,10 @@ async function costsOfNodes(count: number, quick: boolean, compare: Compare): Pr
       'ms per second and idle node': async () =>
         (await cpuUsOf(servers, () => delay(idleMs))) / idleMs / count,
     });
-    return { 'resident MB per node': sum(servers, residentBytes) / 2 ** 20 / count };
+    return { 'resident MB per node': sumOver(servers, residentBytes) / 2 ** 20 / count };
   } finally {
     await fleet.dispose();
   }
-}
-
-function sum(servers: readonly ServerProcess[], of: (pid: number) => number): number {
-  return servers.reduce((total, { pid }) => total + of(pid), 0);
-}
-
-async function cpuUsOf(
-  servers: readonly ServerProcess[],
-  work: () => Promise<unknown>,
-): Promise<number> {
-  const before = sum(servers, cpuMicroseconds);
-  await work();
-  return sum(servers, cpuMicroseconds) - before;
-}
-
-async function cpuUsPerGet(
-  server: ServerProcess,
-  load: Omit<Parameters<typeof benchmark>[1], 'words'>,
-): Promise<number> {
-  const work = () => benchmark(server, { ...load, words: GET });
-  return (await cpuUsOf([server], work)) / load.requests;
 }
 
 async function bytesPerConnection(server: ServerProcess, count: number): Promise<number> {
@@ -192,10 +163,7 @@ async function bytesPerConnection(server: ServerProcess, count: number): Promise
     if (!/^connected_clients:1\r/m.test(info)) throw new Error(info);
   });
   const before = await heapBytes(server);
-  const clients = await Promise.all(
-    Array.from({ length: count }, () => RespConnection.open(server.port)),
-  );
-  await Promise.all(clients.map((client) => client.call('GET', 'key')));
+  const clients = await openClients(server.port, count, ['GET', 'key']);
   const after = await heapBytes(server);
   for (const client of clients) client.close();
   return (after - before) / count;

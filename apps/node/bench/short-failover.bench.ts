@@ -4,7 +4,7 @@
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
 import { median, table } from '../../../scripts/bench-kit.ts';
-import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
 import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { RedisProxy } from '../../proxy/src/index.ts';
@@ -26,8 +26,6 @@ const SERVED_TIMEOUT_MS = 30_000;
 type Size = typeof FULL;
 
 export async function run({ quick }: { readonly quick: boolean }): Promise<void> {
-  const problem = ensureNewerServers(console.log);
-  if (problem !== null) throw new Error(problem);
   const size = quick ? QUICK : FULL;
   const peerMs = await measurePeer(size);
   const rows: [name: string, timesMs: number[]][] = [[`${VALKEY_9.name}, three shards`, peerMs]];

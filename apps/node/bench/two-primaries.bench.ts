@@ -3,72 +3,53 @@
 // that a node acknowledges after it has been replaced is lost.
 
 import { seededRandom } from '@slotmesh/machine';
-import { median, table } from '../../../scripts/bench-kit.ts';
-import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import { PAIR, withClusters } from '../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import { type BenchOptions, median, table } from '../../../scripts/bench-kit.ts';
+import type { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
+import type { ServerKind } from '../../../scripts/testing/servers/server-process.ts';
 import { type CutPrimaryResult, cutPrimary } from '../test/support/replicas/trials/cut-primary.ts';
 import {
   type PausedPrimaryResult,
   pausePrimary,
 } from '../test/support/replicas/trials/paused-primary.ts';
-import { REPLICATED, type Variant } from './support/replicated.ts';
 
 const PAUSED_NODE_TIMEOUT_MS = 5000;
 /** The default. An election takes some seconds whatever the timeout is: with a short one nobody is in the other's way. */
 const CUT_NODE_TIMEOUT_MS = 15_000;
 const ROUNDS = 6;
 
-export async function run({
-  quick,
-  variants = REPLICATED,
-}: {
-  quick: boolean;
-  variants?: readonly Variant[];
-}): Promise<void> {
+export async function run({ quick }: BenchOptions): Promise<void> {
   const rounds = quick ? 1 : ROUNDS;
   const random = seededRandom(1);
 
   const pausedTimeoutMs = quick ? 500 : PAUSED_NODE_TIMEOUT_MS;
-  const paused = await measure(variants, pausedTimeoutMs, rounds, (cluster) =>
-    pausePrimary(cluster),
-  );
+  const paused = await measure(pausedTimeoutMs, rounds, (cluster) => pausePrimary(cluster));
   console.log(`a primary is paused until its replica has taken over; ${rounds} times each`);
-  table(variants.map((variant) => pausedRow(variant, paused.get(variant) ?? [])));
+  table(PAIR.map((kind, i) => pausedRow(kind, paused[i])));
 
   const cutTimeoutMs = quick ? 500 : CUT_NODE_TIMEOUT_MS;
   const leads = Array.from({ length: rounds }, () => random.below(cutTimeoutMs));
-  const cut = await measure(variants, cutTimeoutMs, rounds, (cluster, round) =>
+  const cut = await measure(cutTimeoutMs, rounds, (cluster, round) =>
     cutPrimary(cluster, { leadMs: leads[round] }),
   );
   console.log(`\na primary is cut off, node timeout ${cutTimeoutMs} ms; ${rounds} times each`);
-  table(variants.map((variant) => cutRow(variant, cut.get(variant) ?? [])));
+  table(PAIR.map((kind, i) => cutRow(kind, cut[i])));
 }
 
-/** All variants side by side, each with a cluster of its own: most of the time is waiting. */
+/** Both servers side by side, each with a cluster of its own: most of the time is waiting. */
 async function measure<T>(
-  variants: readonly Variant[],
   nodeTimeoutMs: number,
   rounds: number,
   trial: (cluster: ReplicaCluster, round: number) => Promise<T>,
-): Promise<Map<Variant, T[]>> {
-  const clusters: ReplicaCluster[] = [];
-  try {
-    for (const { kind, args } of variants) {
-      clusters.push(await ReplicaCluster.start({ kind, args, nodeTimeoutMs, cuttable: true }));
-    }
-    const results = await Promise.all(
-      clusters.map(async (cluster) => {
-        const ofOne: T[] = [];
-        for (let round = 0; round < rounds; round++) ofOne.push(await trial(cluster, round));
-        return ofOne;
-      }),
-    );
-    return new Map(variants.map((variant, i) => [variant, results[i]]));
-  } finally {
-    await Promise.all(clusters.map((cluster) => cluster.dispose()));
-  }
+): Promise<(readonly T[])[]> {
+  const wanted = PAIR.map((kind) => ({ kind, nodeTimeoutMs, cuttable: true }));
+  const trials = async (cluster: ReplicaCluster): Promise<readonly T[]> =>
+    (await takeTurns([cluster], { rounds }, (_, { round }) => trial(cluster, round))).samples[0];
+  return withClusters(wanted, (clusters) => Promise.all(clusters.map(trials)));
 }
 
-function pausedRow({ name }: Variant, all: readonly PausedPrimaryResult[]) {
+function pausedRow({ name }: ServerKind, all: readonly PausedPrimaryResult[]) {
   const sum = (of: (one: PausedPrimaryResult) => number): number =>
     all.reduce((total, one) => total + of(one), 0);
   return {
@@ -80,7 +61,7 @@ function pausedRow({ name }: Variant, all: readonly PausedPrimaryResult[]) {
   };
 }
 
-function cutRow({ name }: Variant, all: readonly CutPrimaryResult[]) {
+function cutRow({ name }: ServerKind, all: readonly CutPrimaryResult[]) {
   const timeouts = all.map(({ isolatedTimeouts }) => isolatedTimeouts);
   const overlaps = all.map((one) => one.overlapMs).filter((ms) => ms > 0);
   const late = all.reduce((sum, one) => sum + one.acknowledgedByIsolated, 0);

@@ -1,16 +1,13 @@
 // ACL: CPU time of the node's process per command, for a user that may do everything and for one with patterns. The environment variable
 // SLOTMESH_BASELINE may name `bin/slotmesh-node` of another build, whose default user is then measured too.
 
-import { benchmark, cpuMicroseconds, withServers } from '../../../scripts/bench/peers.ts';
-import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import {
-  type ServerKind,
-  type ServerProcess,
-  slotmeshNode,
-} from '../../../scripts/testing/servers/server-process.ts';
+import { benchmark } from '../../../scripts/bench/loads.ts';
+import { withServers } from '../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import { type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 
-const ROUNDS = 9;
-const WARM_UP_ROUNDS = 2;
+const TURNS = { rounds: 9, warmUpRounds: 2 };
 const REQUESTS = 200_000;
 const PIPELINE = 16;
 
@@ -28,38 +25,22 @@ const LOADS: readonly (readonly [name: string, words: readonly string[]])[] = [
 /** Prints a row per command: medians of rounds in which the servers take turns. */
 export async function run({ quick }: { readonly quick: boolean }): Promise<void> {
   const baseline = process.env.SLOTMESH_BASELINE;
-  const kinds: ServerKind[] = [slotmeshNode, slotmeshNode];
+  const kinds = [slotmeshNode, slotmeshNode];
   if (baseline !== undefined) kinds.push({ ...slotmeshNode, args: [baseline] });
-  await withServers(kinds, async (servers) => {
+  await withServers(kinds, [], async (servers) => {
     await servers[1].call('ACL', 'SETUSER', 'default', ...RULES.split(' '));
     const rows: TableRow[] = [];
     for (const [command, words] of LOADS) {
-      const rounds: number[][] = [];
-      for (let round = quick ? 0 : -WARM_UP_ROUNDS; round < (quick ? 1 : ROUNDS); round++) {
-        const sample: number[] = [];
-        for (const server of servers)
-          sample.push(await cpuPerCommand(server, words, quick ? PIPELINE : REQUESTS));
-        if (round >= 0) rounds.push(sample);
-      }
-      const ratio = (of: number, to: number) =>
-        `${median(rounds.map((us) => us[of] / us[to])).toFixed(3)}x`;
+      const load = { words, requests: quick ? PIPELINE : REQUESTS, pipeline: PIPELINE, keys: 1000 };
+      const results = await takeTurns(servers, { ...TURNS, quick }, (one) => benchmark(one, load));
+      const ratio = (of: number, to: number) => `${results.of('cpuUs').ratio(of, to).toFixed(3)}x`;
       rows.push({
         command,
-        'CPU us/command': median(rounds.map(([us]) => us)).toFixed(2),
+        'CPU us/command': results.of('cpuUs').median().toFixed(2),
         ...(baseline !== undefined && { 'default / baseline': ratio(0, 2) }),
         'patterns / default': ratio(1, 0),
       });
     }
     table(rows);
   });
-}
-
-async function cpuPerCommand(
-  server: ServerProcess,
-  words: readonly string[],
-  requests: number,
-): Promise<number> {
-  const before = cpuMicroseconds(server.pid);
-  await benchmark(server, { words, requests, connections: 50, pipeline: PIPELINE, keys: 1000 });
-  return (cpuMicroseconds(server.pid) - before) / requests;
 }

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { seededRandom } from '@slotmesh/machine';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
 import { median, table } from '../../../scripts/bench-kit.ts';
 import { ensureRedisPy } from '../../../scripts/testing/redis-py.ts';
 import { type Layout, NODE_TIMEOUT_MS, Stage } from '../test/advice/stage.ts';
@@ -14,7 +15,8 @@ const ROUNDS = 5;
 /** Each fault meets another phase of the timers of nodes and clients. */
 const LEAD_MS_MAX = 1000;
 
-type Fault = 'crash' | 'silence';
+const FAULTS = ['crash', 'silence'] as const;
+type Fault = (typeof FAULTS)[number];
 
 export async function run({ quick }: { readonly quick: boolean }): Promise<void> {
   const problem = ensureRedisPy(console.log);
@@ -31,20 +33,13 @@ export async function run({ quick }: { readonly quick: boolean }): Promise<void>
 async function measure(layout: Layout, rounds: number): Promise<void> {
   const stage = await Stage.start(layout);
   const random = seededRandom(1);
-  const timesMs: Record<Fault, number[][]> = { crash: [], silence: [] };
-  try {
-    for (let round = 0; round < rounds; round++) {
-      for (const fault of ['crash', 'silence'] as const) {
-        await stage.cluster.untilSettled();
-        await stage.untilServed();
-        await delay(random.below(LEAD_MS_MAX));
-        timesMs[fault].push(await suffer(stage, fault));
-      }
-    }
-  } finally {
-    await stage.dispose();
-  }
-  const of = (fault: Fault, writer: number) => timesMs[fault].map((round) => round[writer]);
+  const results = await takeTurns(FAULTS, { rounds }, async (fault) => {
+    await stage.cluster.untilSettled();
+    await stage.untilServed();
+    await delay(random.below(LEAD_MS_MAX));
+    return suffer(stage, fault);
+  }).finally(() => stage.dispose());
+  const of = (fault: Fault, writer: number) => results.of(writer).samples[FAULTS.indexOf(fault)];
   table(
     stage.writers.map(({ name }, i) => ({
       client: name,

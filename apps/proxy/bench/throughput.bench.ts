@@ -6,7 +6,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { benchmark, type Sample } from '../../../scripts/bench/peers.ts';
+import { type BenchmarkLoad, benchmark, type Sample } from '../../../scripts/bench/loads.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import { freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
@@ -16,7 +17,6 @@ import { redisServer } from '../../../scripts/testing/servers/server-process.ts'
 import { bin, portOf } from '../test/support/program.ts';
 
 const NODES = 3;
-const CONNECTIONS = 50;
 const KEYS = 100_000;
 const PIPELINES = [1, 16, 100];
 const LOADS = [
@@ -26,7 +26,7 @@ const LOADS = [
 
 /** A way to reach the data that is measured. */
 interface Contestant {
-  readonly kind: typeof redisServer;
+  readonly name: string;
   /** Whether the clients talk to the nodes of a cluster. */
   readonly isCluster?: boolean;
   readonly pid: number;
@@ -44,20 +44,16 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     for (const pipeline of PIPELINES) {
       for (const words of LOADS) {
         const requests = quick ? 1000 : pipeline === 1 ? 100_000 : 500_000;
-        const load = { words, pipeline, requests, keys: KEYS, connections: CONNECTIONS };
-        const samples = contestants.map((): Sample[] => []);
-        // The first round warms up.
-        for (let round = quick ? 0 : -1; round < (quick ? 1 : 3); round++) {
-          for (const [i, contestant] of contestants.entries()) {
-            const sample = await measure(contestant, load);
-            if (round >= 0) samples[i].push(sample);
-          }
-        }
+        const load = { words, pipeline, requests, keys: KEYS };
+        const turns = { rounds: 3, warmUpRounds: 1, quick };
+        const results = await takeTurns(contestants, turns, (one) => measure(one, load));
         rows.push({
           command: words[0],
           pipeline,
-          ...Object.assign({}, ...samples.map((all, i) => cells(contestants[i], all))),
-          ...(nutcracker === null ? {} : { 'proxy / nutcracker': ratio(samples[0], samples[2]) }),
+          ...Object.assign({}, ...results.samples.map((all, i) => cells(contestants[i], all))),
+          ...(nutcracker && {
+            'proxy / nutcracker': results.of('perSecond').ratio(0, 2).toFixed(2),
+          }),
         });
       }
     }
@@ -68,23 +64,19 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
 }
 
 /** In a cluster, redis-benchmark chooses tags so that each key is on the node that gets it. */
-function measure(contestant: Contestant, load: Parameters<typeof benchmark>[1]): Promise<Sample> {
+function measure(contestant: Contestant, load: BenchmarkLoad): Promise<Sample> {
   const { isCluster = false } = contestant;
   const words = load.words.map((word) => (isCluster ? word.replace('key:', 'key:{tag}:') : word));
-  return benchmark(contestant, { ...load, words, isCluster });
+  return benchmark(contestant, { ...load, words, flags: isCluster ? ['--cluster'] : [] });
 }
 
-function ratio(ours: readonly Sample[], theirs: readonly Sample[]): string {
-  return median(ours.map(({ perSecond }, i) => perSecond / theirs[i].perSecond)).toFixed(2);
-}
-
-function cells({ kind, isCluster }: Contestant, samples: readonly Sample[]): TableRow {
+function cells({ name, isCluster }: Contestant, samples: readonly Sample[]): TableRow {
   const perSecond = Math.round(median(samples.map((sample) => sample.perSecond)));
   // The work of a cluster client is done by the load generator and the nodes.
-  if (isCluster) return { [`${kind.name} /s`]: perSecond };
+  if (isCluster) return { [`${name} /s`]: perSecond };
   return {
-    [`${kind.name} /s`]: perSecond,
-    [`${kind.name} us`]: median(samples.map(({ cpuUs }) => cpuUs)).toFixed(2),
+    [`${name} /s`]: perSecond,
+    [`${name} us`]: median(samples.map(({ cpuUs }) => cpuUs)).toFixed(2),
   };
 }
 
@@ -97,7 +89,7 @@ async function startOurs(): Promise<Contestant[]> {
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');
   const proxy: Contestant = {
-    kind: { ...redisServer, name: 'proxy' },
+    name: 'proxy',
     pid: child.pid ?? -1,
     port: await portOf(child),
     async stop() {
@@ -106,7 +98,7 @@ async function startOurs(): Promise<Contestant[]> {
     },
   };
   const direct: Contestant = {
-    kind: { ...redisServer, name: 'direct' },
+    name: 'direct',
     isCluster: true,
     pid: servers[0].pid,
     port: servers[0].port,
@@ -137,7 +129,7 @@ async function startNutcracker(): Promise<Contestant | null> {
     if (stdout !== '\n') throw new Error(stdout);
   });
   return {
-    kind: { ...redisServer, name: 'nutcracker' },
+    name: 'nutcracker',
     pid: child.pid ?? -1,
     port,
     async stop() {

@@ -61,7 +61,7 @@ describeWithRedis('through a proxy', () => {
 
     it('reads from replicas do not disturb WATCH, WAIT and SCAN', async () => {
       const keys = Array.from({ length: 100 }, (_, i) => `replicated:${i}`);
-      const writer = await RawClient.connect(proxy.port);
+      const writer = await RawClient.open(proxy.port);
       for (const key of keys) await writer.call(`SET ${key} 1`);
       writer.close();
       await eventually('all nodes name the replicas', async () => {
@@ -71,7 +71,7 @@ describeWithRedis('through a proxy', () => {
         }
       });
       const other = await startProxy([cluster.members[0].server], { reads: 'roundRobin' });
-      const client = await RawClient.connect(other.port);
+      const client = await RawClient.open(other.port);
       for (const key of keys) {
         client.socket.write(`SET ${key} 2\r\nWATCH ${key}\r\nGET ${key}\r\n`);
         client.socket.write(`MULTI\r\nGET ${key}\r\nEXEC\r\n`);

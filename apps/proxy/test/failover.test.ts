@@ -28,7 +28,7 @@ describeWithRedis('a proxy', () => {
     });
 
     it('lets commands wait for a new primary, and only a write in flight may fail', async () => {
-      const client = await RawClient.connect(proxy.port);
+      const client = await RawClient.open(proxy.port);
       const key = keyForSlot(0);
       const replies: string[] = [];
       for (let i = 0; i < 100; i++) replies.push(await client.call(`SET ${key} ${i}`));

@@ -29,7 +29,7 @@ test('with I/O threads a queue keeps its jobs while its slot moves and its prima
   const successor = cluster.shardOf(target).members.find((member) => member !== target);
   const proxy = await startProxy([source.server], { nodeTimeoutSeconds: 60 });
   onTestFinished(() => proxy.stop());
-  const [producer, consumer] = await Promise.all([0, 1].map(() => RawClient.connect(proxy.port)));
+  const [producer, consumer] = await Promise.all([0, 1].map(() => RawClient.open(proxy.port)));
   onTestFinished(() => {
     for (const client of [producer, consumer]) client.close();
   });

@@ -100,7 +100,7 @@ describeWithRedis('a proxy', () => {
 
   it('tells which keys get the most requests', async () => {
     const proxy = await startProxy(cluster.servers);
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     for (const line of ['GET hot', 'MGET hot b', 'MULTI', 'INCR hot', 'EXEC', 'SPUBLISH x 1']) {
       await client.call(line);
     }
@@ -115,7 +115,7 @@ describeWithRedis('a proxy', () => {
 
   it('tells which keys are big, also if their names are long or not text', async () => {
     const proxy = await startProxy(cluster.servers);
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     const long = `begin${'x'.repeat(1_000_000)}end`;
     client.socket.write(encodeCommand(['SET', Uint8Array.of(0xff, 0x0d), 'x'.repeat(5000)]));
     client.socket.write(encodeCommand(['MSET', long, 'x'.repeat(3000), 'b', 'x'.repeat(2000)]));
@@ -131,7 +131,7 @@ describeWithRedis('a proxy', () => {
 
   it('ignores clients that are not logged in', async () => {
     const proxy = await startProxy(cluster.servers, { password: 'secret' });
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     expect(await client.call('GET a')).toContain('-NOAUTH');
     expect(await client.call('PROXY HOTKEYS')).toContain('-NOAUTH');
     await client.call('AUTH secret');

@@ -18,7 +18,7 @@ describeWithRedis('a proxy', () => {
   async function connectWith(settings: Partial<ProxySettings>): Promise<[RawClient, RedisProxy]> {
     const proxy = await startProxy(cluster.servers, settings);
     others.push(proxy);
-    return [await RawClient.connect(proxy.port), proxy];
+    return [await RawClient.open(proxy.port), proxy];
   }
 
   it('reads commands that arrive byte by byte', async () => {
@@ -64,7 +64,7 @@ describeWithRedis('a proxy', () => {
     const client = await cluster.connect();
     client.socket.end('SET a 1\r\nGET a\r\nPING\r\n');
     expect(await client.take(3)).toEqual(['+OK\r\n', '$1\r\n1\r\n', '+PONG\r\n']);
-    await client.closed();
+    await client.closed;
   });
 
   it('closes the connection after QUIT and after bytes that are no command', async () => {
@@ -77,14 +77,14 @@ describeWithRedis('a proxy', () => {
       const client = await cluster.connect();
       client.socket.write(sent);
       expect(await client.take(2)).toEqual(['$-1\r\n', last]);
-      await client.closed();
+      await client.closed;
     }
   });
 
   it('runs no commands of web pages', async () => {
     const client = await cluster.connect();
     client.socket.write('POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET web 1\r\n');
-    await client.closed();
+    await client.closed;
     expect(await (await cluster.connect()).call('GET web')).toBe('$-1\r\n');
   });
 
@@ -141,9 +141,9 @@ describeWithRedis('a proxy', () => {
   it('refuses clients above the limit', async () => {
     const [client, proxy] = await connectWith({ maxClients: 1 });
     expect(await client.call('PING')).toBe('+PONG\r\n');
-    const second = await RawClient.connect(proxy.port);
+    const second = await RawClient.open(proxy.port);
     expect(await second.next()).toBe('-ERR max number of clients reached\r\n');
-    await second.closed();
+    await second.closed;
     client.close();
   });
 

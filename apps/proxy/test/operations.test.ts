@@ -36,7 +36,7 @@ describeWithRedis('a proxy', () => {
   it('tells Prometheus what it does', async () => {
     const metricsPort = await freePort();
     const proxy = await startProxy(cluster.servers, { metricsPort });
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     for (const line of ['SET a 1', 'MGET a b', 'LPUSH a 1', 'GET a']) await client.call(line);
     const get = (path: string) => fetch(`http://127.0.0.1:${metricsPort}${path}`);
     const text = await (await get('/metrics')).text();
@@ -64,7 +64,7 @@ describeWithRedis('a proxy', () => {
     it('pass promtool, also with a quote in the first word of an error', async () => {
       const metricsPort = await freePort();
       const proxy = await startProxy(cluster.servers, { metricsPort });
-      const client = await RawClient.connect(proxy.port);
+      const client = await RawClient.open(proxy.port);
       await client.call('EVAL return{err=string.char(65,34,66,32,67)} 1 a');
       const text = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
       expect(text).toContain('slotmesh_proxy_node_errors_total{error=');
@@ -76,7 +76,7 @@ describeWithRedis('a proxy', () => {
 
   it('remembers slow commands', async () => {
     const proxy = await startProxy(cluster.servers, { slowLogMs: 0, slowLogEntries: 2 });
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     for (const line of ['GET 1', 'GET 2', `SET 3 ${'x'.repeat(200)}`]) await client.call(line);
     expect(await client.call('SLOWLOG LEN')).toBe(':2\r\n');
     const log = await client.call('SLOWLOG GET');
@@ -90,7 +90,7 @@ describeWithRedis('a proxy', () => {
 
   it('changes its settings while it runs', async () => {
     const proxy = await startProxy(cluster.servers);
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     expect(await client.call('MSET a 1 b 2')).toBe('+OK\r\n');
     const { port } = proxy;
     proxy.reload({ ...proxy.settings, splitWrites: false, port: 1 });
@@ -102,12 +102,12 @@ describeWithRedis('a proxy', () => {
 
   it('lets clients finish their work when it stops', async () => {
     const proxy = await startProxy(cluster.servers, { drainSeconds: 60 });
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     await client.call('SET a 1');
     const stopped = proxy.stop();
     expect(await client.call('GET a')).toBe('$1\r\n1\r\n');
     await eventually('nobody can connect', async () => {
-      await expect(RawClient.connect(proxy.port)).rejects.toThrow('ECONNREFUSED');
+      await expect(RawClient.open(proxy.port)).rejects.toThrow('ECONNREFUSED');
     });
     client.close();
     await stopped;

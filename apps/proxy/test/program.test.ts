@@ -27,13 +27,13 @@ describeWithRedis('slotmesh-proxy', () => {
     const child = spawn(process.execPath, [bin, file], { stdio: ['ignore', 'pipe', 'inherit'] });
     const exited = once(child, 'exit');
     try {
-      const client = await RawClient.connect(await portOf(child));
+      const client = await RawClient.open(await portOf(child));
       expect(await client.call('SET a 1')).toBe('+OK\r\n');
       client.socket.write('GET a\r\n'.repeat(100));
       expect(await client.next()).toBe('$1\r\n1\r\n');
       child.kill('SIGTERM');
       expect(await client.take(99)).toHaveLength(99);
-      await client.closed();
+      await client.closed;
       expect(await exited).toEqual([0, null]);
     } finally {
       child.kill('SIGKILL');
@@ -49,7 +49,7 @@ describeWithRedis('slotmesh-proxy', () => {
       const clients: RawClient[] = [];
       try {
         const port = await portOf(child);
-        while (clients.length < 1200) clients.push(await RawClient.connect(port));
+        while (clients.length < 1200) clients.push(await RawClient.open(port));
         await Promise.all(
           clients.slice(0, 200).map(async (client, id) => {
             for (let round = 0; round < 10; round++) {
@@ -74,7 +74,7 @@ describeWithRedis('slotmesh-proxy', () => {
     const child = spawn(process.execPath, [...args, '--bind', 'localhost', '--workers', '2']);
     const closed = once(child, 'close');
     try {
-      const client = await eventually('the port is open', () => RawClient.connect(port));
+      const client = await eventually('the port is open', () => RawClient.open(port));
       expect(await client.call('SET a 1')).toBe('+OK\r\n');
       client.close();
     } finally {

@@ -55,7 +55,7 @@ function testNodes(kind: ServerKind): void {
   });
 
   async function connect(login = 'default any'): Promise<RawClient> {
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     clients.push(client);
     expect(await client.call(`AUTH ${login}`)).toBe('+OK\r\n');
     return client;
@@ -135,7 +135,7 @@ function testNodes(kind: ServerKind): void {
     await client.call('GET z');
     expect(await admin.call('ACL LOG')).toMatch(/\r\nz\r\n.*node\r\n\$\d+\r\n127/s);
     expect(await admin.call('ACL DELUSER app')).toBe(':1\r\n');
-    await client.closed();
+    await client.closed;
   });
 
   it('gives a setting to the replicas too', async () => {

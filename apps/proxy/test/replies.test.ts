@@ -17,7 +17,7 @@ describeWithRedis('a proxy for three redis-servers', () => {
   describe.each([2, 3])('in RESP%i', (protocol) => {
     it('replies like one redis-server, one by one and in a pipeline', async () => {
       const plain = await startRedis();
-      const [ours, theirs] = [await cluster.connect(), await RawClient.connect(plain.port)];
+      const [ours, theirs] = [await cluster.connect(), await RawClient.open(plain.port)];
       for (const client of [ours, theirs]) await client.call(`HELLO ${protocol}`);
       const expected: string[] = [];
       for (const line of corpus) {
@@ -65,7 +65,7 @@ describeWithRedis('a proxy for three redis-servers', () => {
       /^\$\d+\r\nid=\d+ addr=.* name=other /,
     );
     expect(await client.call(`CLIENT KILL ID ${id}`)).toBe(':1\r\n');
-    await other.closed();
+    await other.closed;
     client.socket.write('CLIENT REPLY OFF\r\nPING\r\nSET a 1\r\nCLIENT REPLY ON\r\n');
     client.socket.write('CLIENT REPLY SKIP\r\nGET a\r\nPING 2\r\nGET a\r\n');
     expect(await client.take(3)).toEqual(['+OK\r\n', '$1\r\n2\r\n', '$1\r\n1\r\n']);

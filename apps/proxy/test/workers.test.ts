@@ -98,7 +98,7 @@ describeWithRedis('a proxy with two workers', () => {
   async function connect({ port }: Program, count: number): Promise<RawClient[]> {
     const clients: RawClient[] = [];
     for (let i = 0; i < count; i++) {
-      const client = await RawClient.connect(port);
+      const client = await RawClient.open(port);
       expect(await client.call('PING')).toBe('+PONG\r\n');
       clients.push(client);
       cleanups.push(() => client.close());
@@ -117,7 +117,7 @@ describeWithRedis('a proxy with two workers', () => {
     const [first, ...others] = clients;
     const ids = await Promise.all(clients.map((client) => client.call('CLIENT ID')));
     expect(new Set(ids).size).toBe(4);
-    const refused = await RawClient.connect(program.port);
+    const refused = await RawClient.open(program.port);
     expect(await refused.next()).toBe('-ERR max number of clients reached\r\n');
 
     for (const client of clients) await client.call('INCR counter');
@@ -137,10 +137,10 @@ describeWithRedis('a proxy with two workers', () => {
 
     const address = /addr=(\S+)/.exec(await others[0].call('CLIENT INFO'))?.[1];
     expect(await first.call(`CLIENT KILL ${address}`)).toBe('+OK\r\n');
-    await others[0].closed();
+    await others[0].closed;
     expect(await first.call(`CLIENT KILL ${address}`)).toBe('-ERR No such client\r\n');
     expect(await first.call('CLIENT KILL TYPE normal SKIPME no')).toBe(':3\r\n');
-    for (const client of clients) await client.closed();
+    for (const client of clients) await client.closed;
     await eventually('there is room for new clients', () => connect(program, 4));
   });
 
@@ -176,7 +176,7 @@ describeWithRedis('a proxy with two workers', () => {
     const [victim] = program.workerIds();
     process.kill(victim, 'SIGSTOP');
     const clients: RawClient[] = [];
-    for (let i = 0; i < 10; i++) clients.push(await RawClient.connect(program.port));
+    for (let i = 0; i < 10; i++) clients.push(await RawClient.open(program.port));
     const replies = clients.map((client) => client.call('PING').catch(() => 'closed'));
     // Every second one has a worker that runs.
     await Promise.race(replies);

@@ -4,14 +4,14 @@
 //   EMBEDDED_CHECKOUT=PATH   another built checkout, whose start is measured in the same run
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Redis } from 'ioredis';
-import { formatNs, interleave, median, ratio, table } from '../../../scripts/bench-kit.ts';
+import { takeTurns } from '../../../scripts/bench/rounds.ts';
+import { formatNs, interleave, ratio, table } from '../../../scripts/bench-kit.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
-import { startRedis } from '../../../scripts/testing/redis-server.ts';
+import { outputOf, startRedis } from '../../../scripts/testing/redis-server.ts';
 
 const ENTRY = 'dist/program/index.js';
 const BUNDLE = new URL(`../${ENTRY}`, import.meta.url).href;
@@ -35,7 +35,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   const directory = temporaryDirectory('slotmesh-bench-');
   try {
     await measureCalls(join(directory.path, 'calls'), quick);
-    measureStart(directory.path, quick);
+    await measureStart(directory.path, quick);
   } finally {
     await directory.remove();
   }
@@ -88,23 +88,28 @@ async function measureCalls(folder: string, quick: boolean): Promise<void> {
 }
 
 /** The checkouts take turns. A ratio is the median of ours divided by the other's in the same round. */
-function measureStart(parent: string, quick: boolean): void {
+async function measureStart(parent: string, quick: boolean): Promise<void> {
   const other = process.env.EMBEDDED_CHECKOUT;
   const bundles = [BUNDLE];
   if (other) bundles.push(pathToFileURL(resolve(other, 'apps/slotmesh', ENTRY)).href);
-  const rounds = Array.from({ length: quick ? 1 : 21 }, (_, round) =>
-    bundles.map((bundle, i): Record<string, number> => {
-      const args = ['--input-type=module', '-e', STARTER, bundle, join(parent, `${round}-${i}`)];
-      return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
-    }),
+  const results = await takeTurns(
+    bundles,
+    { rounds: 21, quick },
+    async (bundle, { index, round }) => {
+      const args = [
+        '--input-type=module',
+        '-e',
+        STARTER,
+        bundle,
+        join(parent, `${round}-${index}`),
+      ];
+      return JSON.parse(await outputOf(process.execPath, args)) as Record<string, number>;
+    },
   );
   table(
-    Object.keys(rounds[0][0]).map((step) => {
-      const medianMs = (i: number) => median(rounds.map((round) => round[i][step])).toFixed(0);
-      const row = { 'from the start to': step, 'median ms': medianMs(0) };
-      if (!other) return row;
-      const ratios = rounds.map(([ours, theirs]) => ours[step] / theirs[step]);
-      return { ...row, 'other checkout': medianMs(1), ratio: median(ratios).toFixed(2) };
-    }),
+    Object.keys(results.samples[0][0]).map((step) => ({
+      'from the start to': step,
+      ...results.of(step).cells('median ms', 'other checkout', 0),
+    })),
   );
 }

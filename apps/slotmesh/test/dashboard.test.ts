@@ -3,11 +3,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
 import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { Viewer } from '../../dashboard/test/support/viewer.ts';
 import { parseDashboardCommand } from '../src/dashboard/options.ts';
 import { DEFAULT_DASHBOARD_PORT } from '../src/ports.ts';
-import { ask } from './support/ask.ts';
 import { occupy } from './support/occupy.ts';
 import { endAll, Program } from './support/program.ts';
 

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
 import { freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
-import { ask } from './support/ask.ts';
 import { occupy } from './support/occupy.ts';
 import { endAll, Program } from './support/program.ts';
 

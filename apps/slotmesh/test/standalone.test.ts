@@ -8,10 +8,10 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { linkPackages, PROJECTS, toolsOf, writeExamples } from '../../../scripts/check/examples.ts';
 import { capture, root } from '../../../scripts/lib/run.mjs';
+import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
 import { needProgram } from '../../../scripts/testing/installed.ts';
 import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { describeBundlers } from './bundlers/suite.ts';
-import { ask } from './support/ask.ts';
 import { endAll, Program } from './support/program.ts';
 
 const INSTALL_TIMEOUT_MS = 900_000;

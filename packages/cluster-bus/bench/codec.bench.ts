@@ -123,11 +123,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   for (const entries of [10, 100]) {
     const operations = quick ? 20 : Math.ceil(200_000 / (entries + 30));
     const cases = casesFor(entries, operations);
-    const [copy, ...ours] = await interleave({
-      rounds: quick ? 1 : 21,
-      warmUpRounds: quick ? 0 : 10,
-      cases,
-    });
+    const [copy, ...ours] = await interleave({ quick, rounds: 21, warmUpRounds: 10, cases });
     rows.push(row(copy, copy), ...ours.map((measured) => row(measured, copy)));
   }
   table(rows);

@@ -164,7 +164,8 @@ async function compare(size: number, quick: boolean): Promise<Record<string, str
     ],
   ];
   const measured = await interleave({
-    rounds: quick ? 1 : 5,
+    quick,
+    rounds: 5,
     cases: cases.flatMap(([name, ours, theirs]): BenchCase[] => [
       { name, run: ours, operations },
       { name, run: theirs, operations },

@@ -35,7 +35,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     { name: 'count', operations: 1, run: () => hyperLogLog.count() },
     { name: 'merge', operations: 1, run: () => hyperLogLog.mergeInto(registers) },
   ];
-  const measured = await interleave({ rounds: quick ? 1 : 7, cases });
+  const measured = await interleave({ quick, rounds: 7, cases });
   table(
     measured.map(({ name, cpuNsPerOperation: ns }, i) => ({
       what: name,

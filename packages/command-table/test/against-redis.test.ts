@@ -1,15 +1,9 @@
 // The table against the real server: the facts of COMMAND INFO, and the keys that COMMAND GETKEYSANDFLAGS finds.
 
-import { connect } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import {
-  CommandDecoder,
-  encodeCommand,
-  encodeCommands,
-  type Reply,
-  ReplyDecoder,
-} from '@slotmesh/resp';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { CommandDecoder, encodeCommand, type Reply } from '@slotmesh/resp';
+import { expect, test } from 'vitest';
+import { askInResp3 as ask } from '../../../scripts/testing/clients/test-client.ts';
 import { describeWithNewerServers, REDIS_8 } from '../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
@@ -17,6 +11,7 @@ import {
   type RedisServer,
   startRedis,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   COMMANDS,
@@ -115,25 +110,6 @@ const LINES = [
 const text = (bytes: unknown): string => new TextDecoder('latin1').decode(bytes as Uint8Array);
 const words = (line = ''): string[] => line.split(' ').filter((word) => word !== '');
 
-/** Sends commands one after the other; gives their replies. */
-function ask(port: number, commands: readonly (readonly string[])[]): Promise<Reply[]> {
-  return new Promise((resolve, reject) => {
-    const socket = connect(port, '127.0.0.1');
-    const decoder = new ReplyDecoder();
-    const replies: Reply[] = [];
-    socket.once('error', reject);
-    socket.on('data', (chunk) => {
-      decoder.push(chunk);
-      for (let next = decoder.next(); next !== undefined; next = decoder.next()) replies.push(next);
-      if (replies.length <= commands.length) return;
-      socket.destroy();
-      resolve(replies.slice(1));
-    });
-    socket.write(encodeCommand(['HELLO', '3']));
-    socket.write(encodeCommands(commands));
-  });
-}
-
 /** A key specification in the words of COMMAND INFO. */
 function wireSpec(spec: KeySpec): unknown {
   const flags = words(spec.flags);
@@ -219,11 +195,7 @@ describeWithReference('the table', () => {
 });
 
 describeWithRedis('the table', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startRedis();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startRedis);
 
   test('has every command of Redis 7.0', async () => {
     const names = table.all.map(({ fullName }) => fullName).filter((name) => !LATER.has(name));

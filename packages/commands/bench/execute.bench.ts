@@ -2,7 +2,7 @@
 // part of a node's cost that is ours to lower; the peer is what it cannot get below, decoding the command alone.
 
 import { type Arguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
-import { formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
+import { casesOf, interleave, printTimes } from '../../../scripts/bench-kit.ts';
 import { testCluster } from '../test/support/cluster-node.ts';
 import { TestNode } from '../test/support/test-node.ts';
 import { TestReplication } from '../test/support/test-replication.ts';
@@ -94,32 +94,17 @@ export async function run(options: { quick: boolean }): Promise<void> {
   }
   const measured = await interleave({
     rounds: options.quick ? 1 : 9,
-    cases: [
-      { name: 'GET', run: () => execute(alone, client, gets), operations: count },
-      { name: 'GET in a cluster', run: () => execute(inCluster, client, gets), operations: count },
-      {
-        name: 'GET with slot stats',
-        run: () => execute(counting, client, gets),
-        operations: count,
-      },
-      { name: 'GET, decoding alone', run: () => decodeOnly(gets), operations: count },
-      { name: 'SET', run: () => execute(alone, client, sets), operations: count },
-      { name: 'SET in a cluster', run: () => execute(inCluster, client, sets), operations: count },
-      {
-        name: 'SET with slot stats',
-        run: () => execute(counting, client, sets),
-        operations: count,
-      },
-      { name: 'SET with a replica', run: () => execute(fed, client, sets), operations: count },
-      { name: 'SET, decoding alone', run: () => decodeOnly(sets), operations: count },
-    ],
+    cases: casesOf(count, {
+      GET: () => execute(alone, client, gets),
+      'GET in a cluster': () => execute(inCluster, client, gets),
+      'GET with slot stats': () => execute(counting, client, gets),
+      'GET, decoding alone': () => decodeOnly(gets),
+      SET: () => execute(alone, client, sets),
+      'SET in a cluster': () => execute(inCluster, client, sets),
+      'SET with slot stats': () => execute(counting, client, sets),
+      'SET with a replica': () => execute(fed, client, sets),
+      'SET, decoding alone': () => decodeOnly(sets),
+    }),
   });
-  table(
-    measured.map(({ name, nsPerOperation, cpuNsPerOperation }) => ({
-      command: name,
-      time: formatNs(nsPerOperation),
-      cpu: formatNs(cpuNsPerOperation),
-      'per second': Math.round(1e9 / nsPerOperation).toLocaleString('en'),
-    })),
-  );
+  printTimes('command', measured);
 }

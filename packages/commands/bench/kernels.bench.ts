@@ -49,7 +49,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
         { name: 'kernel', operations, run: repeat },
         { name: 'plain', operations, run: () => withoutKernels(repeat) },
       ];
-      const results = await interleave({ rounds: quick ? 1 : 21, cases });
+      const results = await interleave({ quick, rounds: 21, cases });
       const [kernel, plain] = results.map(({ nsPerOperation }) => nsPerOperation);
       rows.push({
         loop,

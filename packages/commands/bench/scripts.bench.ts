@@ -1,7 +1,7 @@
 // What a script costs above the commands that it runs: in the process, from its bytes to its reply.
 
 import { encodeCommand } from '@slotmesh/resp';
-import { formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
+import { interleave, printTimes } from '../../../scripts/bench-kit.ts';
 import { TestNode } from '../test/support/test-node.ts';
 import { execute, session } from './support/client.ts';
 
@@ -41,7 +41,5 @@ export async function run(options: { quick: boolean }): Promise<void> {
       },
     ),
   });
-  table(
-    measured.map(({ name, nsPerOperation }) => ({ script: name, time: formatNs(nsPerOperation) })),
-  );
+  printTimes('script', measured);
 }

@@ -1,7 +1,7 @@
 // Our replies against those of Valkey, byte by byte, in both protocols. What no two servers have in common
 // is taken out in support/transcript.ts; where we differ on purpose the README says so, and the corpus leaves it out.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
@@ -9,6 +9,7 @@ import {
   type RedisServer,
   startRedis,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   CLUSTER_LINES,
@@ -48,11 +49,7 @@ function isComparable(command: TestCommand): boolean {
 }
 
 describeWithReference('replies equal those of Valkey', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   async function compare(commands: readonly TestCommand[], protocol: 2 | 3): Promise<string[]> {
     const first: TestCommand[] = protocol === 3 ? [HELLO3, ['FLUSHALL']] : [['FLUSHALL']];

@@ -1,10 +1,10 @@
 // Small lists and sets against Valkey: when they change their encoding, the order of members, and their memory.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import { grownFrom } from './support/compare-with-redis.ts';
 import { set } from './support/replicating.ts';
@@ -31,11 +31,7 @@ const many = (count: number, text: (i: number) => string): string[] =>
   Array.from({ length: count }, (_, i) => text(i));
 
 describeWithReference('small lists and sets', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   /** Runs the commands on both servers, which are empty and have these directives. */
   async function replies(

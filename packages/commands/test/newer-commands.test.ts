@@ -1,17 +1,13 @@
 // Commands and options that came after Redis 7.0, against the servers that have them: replies, events, and replication in both directions.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithNewerServers,
   type NewerServer,
   REDIS_8,
   VALKEY_9,
 } from '../../../scripts/testing/newer-servers.ts';
-import {
-  describeWithRedis,
-  type RedisServer,
-  startRedis,
-} from '../../../scripts/testing/real-redis.ts';
+import { describeWithRedis, startRedis, useServer } from '../../../scripts/testing/real-redis.ts';
 import { lines, numbersFrom } from './support/corpus.ts';
 import { newerEdgeCommands } from './support/edge-commands.ts';
 import {
@@ -60,11 +56,7 @@ const stateOf = (node: TestNode, questions = QUESTIONS): string[] =>
 function compareWith(newer: NewerServer): void {
   const isRedis = newer === REDIS_8;
   const topics = Object.entries<readonly string[]>(isRedis ? OF_REDIS : OF_VALKEY);
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startRedis({ command: newer.command, args: ARGS });
-  });
-  afterAll(() => server.stop());
+  const server = useServer(() => startRedis({ command: newer.command, args: ARGS }));
 
   async function differencesOf(commands: readonly TestCommand[], protocol = 2): Promise<string> {
     const all = [['FLUSHALL'], ['HELLO', String(protocol)], ...commands];

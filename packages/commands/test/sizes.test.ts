@@ -1,11 +1,11 @@
 // Collections that are written by one command or two, with every number of elements. Small collections are kept in one piece, larger ones in
 // blocks, and each boundary depends on the elements as well.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import { compareWithRedis } from './support/compare-with-redis.ts';
 import type { TestCommand } from './support/transcript.ts';
@@ -55,11 +55,7 @@ const ELEMENTS: Readonly<Record<string, (i: number) => string>> = {
 };
 
 describeWithReference('collections of every size', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   for (const [kind, { write, read }] of Object.entries(KINDS)) {
     test.each(Object.entries(ELEMENTS))(`${kind}: %s`, async (_, element) => {

@@ -1,11 +1,11 @@
 // Commands on sorted sets and positions against Valkey, reply by reply: fixed lines, and random commands on
 // small sets, on large ones, and on sets that become large.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import { lines } from './support/corpus.ts';
 import { geoCommands, sortedSetCommands, type TextCommand } from './support/sorted-set-commands.ts';
@@ -14,11 +14,7 @@ import { TestNode } from './support/test-node.ts';
 import { differences, ourReplies, realReplies, type TestCommand } from './support/transcript.ts';
 
 describeWithReference('sorted sets answer as Valkey does', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   async function compare(commands: readonly TestCommand[], protocol: 2 | 3): Promise<string> {
     const all = [['HELLO', String(protocol)], ['FLUSHALL'], ...commands];

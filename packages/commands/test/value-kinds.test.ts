@@ -1,11 +1,11 @@
 // Commands of strings and keys on keys that hold something else.
 
 import type { DetachedValue } from '@slotmesh/keyspace';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import { lines } from './support/corpus.ts';
 import { type TestClient, TestNode } from './support/test-node.ts';
@@ -66,11 +66,7 @@ function commandsOn(key: string, text: string): TestCommand[] {
 }
 
 describeWithReference('commands on keys that hold no string', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   for (const key of KEYS) {
     for (const [name, text] of Object.entries({ STRING_COMMANDS, KEY_COMMANDS })) {

@@ -55,11 +55,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
         { name: 'ours', operations, run: () => sum(keySlot, all, repeats) },
         { name: 'peer', operations, run: () => sum(peer, all, repeats) },
       ];
-      const [ours, theirs] = await interleave({
-        rounds: quick ? 1 : 15,
-        warmUpRounds: quick ? 0 : 4,
-        cases,
-      });
+      const [ours, theirs] = await interleave({ quick, rounds: 15, warmUpRounds: 4, cases });
       rows.push({
         key: name,
         as,

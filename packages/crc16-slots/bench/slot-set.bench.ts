@@ -2,7 +2,7 @@
 // Compared with Node.js's comparison of 2048 bytes.
 
 import assert from 'node:assert/strict';
-import { formatNs, interleave, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { interleave, printTimes } from '../../../scripts/bench-kit.ts';
 import { SlotSet } from '../src/index.ts';
 
 export async function run({ quick }: { quick: boolean }): Promise<void> {
@@ -30,13 +30,9 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     ['ranges', () => third.ranges().length === 1],
   ] as const;
   const results = await interleave({
-    rounds: quick ? 1 : 11,
-    warmUpRounds: quick ? 0 : 3,
+    quick,
+    rounds: 11,
     cases: cases.map(([name, step]) => ({ name, operations, run: repeat(step) })),
   });
-  table(
-    results.map(
-      ({ name, nsPerOperation }): TableRow => ({ what: name, time: formatNs(nsPerOperation) }),
-    ),
-  );
+  printTimes('what', results);
 }

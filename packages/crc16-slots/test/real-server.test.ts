@@ -1,51 +1,21 @@
 // Compares keySlot with CLUSTER KEYSLOT of redis-server.
 
-import { connect } from 'node:net';
 import fc from 'fast-check';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import {
-  describeWithRedis,
-  type RedisServer,
-  startRedis,
-} from '../../../scripts/testing/real-redis.ts';
+import { expect, it } from 'vitest';
+import { askInResp3 } from '../../../scripts/testing/clients/test-client.ts';
+import { describeWithRedis, startRedis, useServer } from '../../../scripts/testing/real-redis.ts';
 import { keySlot } from '../src/index.ts';
 
 const SEED = 20261120;
 
 /** Asks the server for the slots of all keys at once. */
-function askSlots(port: number, keys: readonly Uint8Array[]): Promise<number[]> {
-  const requests = keys.map((key) =>
-    Buffer.concat([
-      Buffer.from(`*3\r\n$7\r\nCLUSTER\r\n$7\r\nKEYSLOT\r\n$${key.length}\r\n`),
-      key,
-      Buffer.from('\r\n'),
-    ]),
-  );
-  return new Promise((resolve, reject) => {
-    const socket = connect(port, '127.0.0.1', () => socket.write(Buffer.concat(requests)));
-    const received: Buffer[] = [];
-    let lines = 0;
-    socket.on('data', (chunk) => {
-      received.push(chunk);
-      for (const byte of chunk) if (byte === 0x0a) lines++;
-      if (lines < keys.length) return;
-      socket.destroy();
-      const replies = Buffer.concat(received).toString().split('\r\n').slice(0, -1);
-      const odd = replies.find((reply) => !/^:\d+$/.test(reply));
-      if (odd === undefined) resolve(replies.map((reply) => Number(reply.slice(1))));
-      else reject(new Error(`the server answered ${odd}`));
-    });
-    socket.on('error', reject);
-    socket.on('close', () => reject(new Error('the server closed the connection')));
-  });
+function askSlots(port: number, keys: readonly Uint8Array[]): Promise<unknown[]> {
+  const commands = keys.map((key) => ['CLUSTER', 'KEYSLOT', key]);
+  return askInResp3(port, commands);
 }
 
 describeWithRedis('a real server', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startRedis({ cluster: true });
-  });
-  afterAll(() => server?.stop());
+  const server = useServer(() => startRedis({ cluster: true }));
 
   const heavy = fc.array(
     fc.oneof(

@@ -111,8 +111,8 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
         if (answered !== operations) throw new Error(`${answered} of ${operations} answered`);
       }
       const [mine, theirs] = await interleave({
-        rounds: quick ? 1 : 11,
-        warmUpRounds: quick ? 0 : 3,
+        quick,
+        rounds: 11,
         cases: clients.map((client, i) => ({
           name: i === 0 ? 'io' : 'node:net',
           operations,

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { formatNs, interleave, ratio, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
 import {
   type RedisServer,
   redisServerVersion,
-  runRedisCli,
   startRedis,
 } from '../../../scripts/testing/redis-server.ts';
 import { Lua, LuaTable } from '../src/index.ts';
@@ -51,19 +51,12 @@ async function runReal(
   size: number,
 ): Promise<[number, string]> {
   const cpuSeconds = async (): Promise<number> => {
-    const { stdout } = await runRedisCli(['-p', String(server.port), 'INFO', 'cpu']);
-    return Number(/used_cpu_user_main_thread:([\d.]+)/.exec(stdout)?.[1]);
+    const info = await ask(server.port, 'INFO', 'cpu');
+    return Number(/used_cpu_user_main_thread:([\d.]+)/.exec(info)?.[1]);
   };
   const before = await cpuSeconds();
-  const { stdout } = await runRedisCli([
-    '-p',
-    String(server.port),
-    'EVAL',
-    script,
-    '0',
-    String(size),
-  ]);
-  return [((await cpuSeconds()) - before) * 1e9, stdout.trim()];
+  const result = await ask(server.port, 'EVAL', script, 0, size);
+  return [((await cpuSeconds()) - before) * 1e9, result];
 }
 
 /** Prints the table. Each program is run once in redis-server and in rounds here. */
@@ -78,8 +71,9 @@ export async function run({ quick = false } = {}): Promise<void> {
     lua.protectGlobals(['ARGV']);
     const program = lua.compile(script, '@user_script');
     const [ours] = await interleave({
-      rounds: quick ? 1 : 5,
-      warmUpRounds: quick ? 0 : 2,
+      quick,
+      rounds: 5,
+      warmUpRounds: 2,
       cases: [{ name, operations: size, run: () => lua.call(program) }],
     });
     const row = { program: name, ours: formatNs(ours!.cpuNsPerOperation) };

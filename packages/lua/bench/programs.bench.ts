@@ -89,8 +89,9 @@ async function compare(
   const program = lua.compile(source, '@bench');
   const run = (): LuaValue => allOf(lua.call(program, size))[0];
   const [ours] = await interleave({
-    rounds: quick ? 1 : 11,
-    warmUpRounds: quick ? 0 : 4,
+    quick,
+    rounds: 11,
+    warmUpRounds: 4,
     cases: [{ name, operations: 1, run }],
   });
   const real = runReal(source, size, quick ? 1 : 11);
@@ -123,8 +124,9 @@ async function smallScript(quick: boolean): Promise<TableRow> {
     return length;
   };
   const [ours] = await interleave({
-    rounds: quick ? 1 : 11,
-    warmUpRounds: quick ? 0 : 4,
+    quick,
+    rounds: 11,
+    warmUpRounds: 4,
     cases: [{ name: 'script', operations, run }],
   });
   assert.equal(run(), operations * 3);

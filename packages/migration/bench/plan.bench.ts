@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
-import { type BenchCase, formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
+import { type BenchCase, interleave, printTimes } from '../../../scripts/bench-kit.ts';
 import { type ClusterView, type Primary, planFix, planRebalance } from '../src/index.ts';
 
 export async function run({ quick }: { quick: boolean }): Promise<void> {
@@ -28,19 +28,9 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
       run: () => assert.equal(planFix(views).problems.length, 0),
     },
   ];
-  const measured = await interleave({
-    rounds: quick ? 1 : 11,
-    warmUpRounds: quick ? 0 : 2,
-    cases,
-  });
+  const measured = await interleave({ quick, rounds: 11, warmUpRounds: 2, cases });
   console.log(`Plans for 16384 slots on ${nodes} primaries`);
-  table(
-    measured.map(({ name, nsPerOperation, cpuNsPerOperation }) => ({
-      what: name,
-      time: formatNs(nsPerOperation),
-      cpu: formatNs(cpuNsPerOperation),
-    })),
-  );
+  printTimes('what', measured);
 }
 
 function rebalancing(name: string, input: Parameters<typeof planRebalance>[0]): BenchCase {

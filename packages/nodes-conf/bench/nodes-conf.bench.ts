@@ -2,7 +2,7 @@
 // what no implementation can avoid, the encoding and decoding of the text itself.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import { formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
+import { casesOf, interleave, printTimes } from '../../../scripts/bench-kit.ts';
 import {
   formatNodesConf,
   fromTopology,
@@ -51,35 +51,14 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     return last;
   };
   const results = await interleave({
-    rounds: quick ? 1 : 15,
-    warmUpRounds: quick ? 0 : 3,
-    cases: [
-      {
-        name: 'save: table to text',
-        operations,
-        run: repeat(() => formatNodesConf(fromTopology(topology))),
-      },
-      {
-        name: 'encode the text alone',
-        operations,
-        run: repeat(() => new TextEncoder().encode(file)),
-      },
-      {
-        name: 'start: bytes to table',
-        operations,
-        run: repeat(() => toTopology(parseNodesConf(bytes), { nowMs: 1 })),
-      },
-      {
-        name: 'decode the bytes alone',
-        operations,
-        run: repeat(() => new TextDecoder().decode(bytes)),
-      },
-    ],
+    quick,
+    rounds: 15,
+    cases: casesOf(operations, {
+      'save: table to text': repeat(() => formatNodesConf(fromTopology(topology))),
+      'encode the text alone': repeat(() => new TextEncoder().encode(file)),
+      'start: bytes to table': repeat(() => toTopology(parseNodesConf(bytes), { nowMs: 1 })),
+      'decode the bytes alone': repeat(() => new TextDecoder().decode(bytes)),
+    }),
   });
-  table(
-    results.map(({ name, nsPerOperation }) => ({
-      [`${size} nodes, ${bytes.length} bytes`]: name,
-      time: formatNs(nsPerOperation),
-    })),
-  );
+  printTimes(`${size} nodes, ${bytes.length} bytes`, results);
 }

@@ -1,12 +1,10 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { findBrowser } from '../../../scripts/testing/browser.ts';
 import { needProgram } from '../../../scripts/testing/installed.ts';
+import { quickOutput } from '../../../scripts/testing/quick-output.ts';
 import { run } from '../bench/page.bench.ts';
 
-it('the bench of the page runs', { timeout: 300_000 }, async ({ skip, onTestFinished }) => {
+it('the bench of the page runs', { timeout: 300_000 }, async ({ skip }) => {
   needProgram('chromium', findBrowser() !== null, skip);
-  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
-  onTestFinished(() => log.mockRestore());
-  await run({ quick: true });
-  expect(log.mock.calls.join('\n')).toMatch(/heartbeats drawn\D+\d+\.\d/);
+  expect(await quickOutput(run)).toMatch(/heartbeats drawn\D+\d+\.\d/);
 });

@@ -187,8 +187,9 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     },
   ];
   const results = await interleave({
-    rounds: quick ? 1 : 9,
-    warmUpRounds: quick ? 0 : 2,
+    quick,
+    rounds: 9,
+    warmUpRounds: 2,
     cases: pairs.flatMap(({ ours, peer }) => (peer ? [ours, peer] : [ours])),
   });
   client?.close();

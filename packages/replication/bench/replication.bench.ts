@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { seededRandom } from '@slotmesh/machine';
 import { CommandArguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
-import { formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
+import { casesOf, interleave, printTimes } from '../../../scripts/bench-kit.ts';
 import { DEFAULT_REPLICATION_OPTIONS, PrimaryStream } from '../src/index.ts';
 import { Replication, type ReplicationEffect } from '../src/internal/index.ts';
 
@@ -131,37 +131,16 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     return room[0];
   };
   const results = await interleave({
-    rounds: quick ? 1 : 15,
-    warmUpRounds: quick ? 0 : 3,
-    cases: [
-      {
-        name: 'a write, nobody listens',
-        operations,
-        run: () => append(nobody, args, operations),
-      },
-      {
-        name: 'a write, one replica',
-        operations,
-        run: () => append(one, args, operations),
-      },
-      {
-        name: 'a write, three replicas',
-        operations,
-        run: () => append(three, args, operations),
-      },
-      { name: 'a copy of its bytes', operations, run: copy },
-      { name: 'an ack', operations, run: acks },
-      {
-        name: 'a command of the stream',
-        operations,
-        run: () => follow(operations, chunk, 64),
-      },
-    ],
+    quick,
+    rounds: 15,
+    cases: casesOf(operations, {
+      'a write, nobody listens': () => append(nobody, args, operations),
+      'a write, one replica': () => append(one, args, operations),
+      'a write, three replicas': () => append(three, args, operations),
+      'a copy of its bytes': copy,
+      'an ack': acks,
+      'a command of the stream': () => follow(operations, chunk, 64),
+    }),
   });
-  table(
-    results.map(({ name, nsPerOperation }) => ({
-      [`SET with 64 bytes, ${encoded.length} in the stream`]: name,
-      time: formatNs(nsPerOperation),
-    })),
-  );
+  printTimes(`SET with 64 bytes, ${encoded.length} in the stream`, results);
 }

@@ -1,9 +1,7 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
+import { quickOutput } from '../../../scripts/testing/quick-output.ts';
 import { run } from '../bench/replication.bench.ts';
 
 it('the bench runs, and its results are checked', async () => {
-  const print = vi.spyOn(console, 'log').mockImplementation(() => {});
-  await run({ quick: true });
-  expect(print).toHaveBeenCalled();
-  print.mockRestore();
+  expect(await quickOutput(run)).not.toBe('');
 });

@@ -31,8 +31,9 @@ type Step = () => number;
 async function measure(what: string, operations: number, quick: boolean, steps: readonly Step[]) {
   const names = ['ours', 'peer'];
   const results = await interleave({
-    rounds: quick ? 1 : 11,
-    warmUpRounds: quick ? 0 : 4,
+    quick,
+    rounds: 11,
+    warmUpRounds: 4,
     cases: steps.map((run, i) => ({ name: names[i], operations, run })),
   });
   const [ours, peer] = results.map(({ nsPerOperation }) => nsPerOperation);

@@ -198,11 +198,7 @@ async function compare(kind: Kind, strings: boolean, quick: boolean): Promise<Ta
       return count;
     },
   }));
-  const [our, client, parser] = await interleave({
-    rounds: quick ? 1 : 11,
-    warmUpRounds: quick ? 0 : 4,
-    cases,
-  });
+  const [our, client, parser] = await interleave({ quick, rounds: 11, warmUpRounds: 4, cases });
   const best = Math.min(client.nsPerOperation, parser?.nsPerOperation ?? Number.POSITIVE_INFINITY);
   return {
     reply: kind.name,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { seededRandom } from '@slotmesh/machine';
 import { CommandDecoder, encodeCommand, ReplyDecoder } from '@slotmesh/resp';
-import { type BenchCase, formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
+import { type BenchCase, interleave, printTimes } from '../../../scripts/bench-kit.ts';
 import {
   type ClusterView,
   RawReplies,
@@ -33,9 +33,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   ];
   const rounds = quick ? 1 : 15;
   const measured = await interleave({ rounds, warmUpRounds: quick ? 0 : 4, cases });
-  table(
-    measured.map(({ name, nsPerOperation }) => ({ what: name, time: formatNs(nsPerOperation) })),
-  );
+  printTimes('what', measured);
 }
 
 /** As many copies as fit into one chunk, each with another number in it. */

@@ -4,6 +4,7 @@ import { COMMANDS, CommandTable } from '@slotmesh/command-table';
 import { encodeCommand } from '@slotmesh/resp';
 import fc from 'fast-check';
 import { beforeAll, expect, it } from 'vitest';
+import { askRaw } from '../../../scripts/testing/clients/raw-client.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
@@ -21,7 +22,7 @@ import {
   splitCommand,
 } from '../src/index.ts';
 import { SocketHost } from './socket-host.ts';
-import { ask, askRaw, bytesOf, decoded, textOf, valueIn } from './support.ts';
+import { ask, bytesOf, decoded, textOf, valueIn } from './support.ts';
 
 const HALF = 8192;
 /** `b` is in slot 3300, `a` in slot 15495. */

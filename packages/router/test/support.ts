@@ -1,6 +1,5 @@
 // What the tests of this package share.
 
-import { connect } from 'node:net';
 import {
   type Arguments,
   type CommandArgument,
@@ -10,7 +9,7 @@ import {
   type Reply,
   ReplyDecoder,
 } from '@slotmesh/resp';
-import { RawReplies } from '../src/index.ts';
+import { askRaw } from '../../../scripts/testing/clients/raw-client.ts';
 
 /** The arguments of a command as a server decodes them. */
 export function decoded(...args: readonly CommandArgument[]): Arguments {
@@ -33,24 +32,6 @@ export function valueIn(reply: string): Reply {
   const decoder = new ReplyDecoder();
   decoder.push(bytesOf(reply));
   return decoder.next() as Reply;
-}
-
-/** Sends encoded commands on a new connection. Returns each reply as text. */
-export async function askRaw(port: number, ...commands: readonly Uint8Array[]): Promise<string[]> {
-  const socket = connect(port, '127.0.0.1');
-  const reader = new RawReplies();
-  const replies: string[] = [];
-  socket.write(Buffer.concat(commands));
-  try {
-    for await (const chunk of socket) {
-      reader.push(chunk);
-      while (reader.next()) replies.push(textOf(reader.bytes, reader.start, reader.end));
-      if (replies.length >= commands.length) break;
-    }
-  } finally {
-    socket.destroy();
-  }
-  return replies;
 }
 
 /** Sends a command. Returns its reply as text. */

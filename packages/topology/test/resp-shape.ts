@@ -1,7 +1,7 @@
 // A small RESP decoder for comparing replies. It keeps types apart: a string is a bulk string, a
 // number an integer, null the null of either protocol. Maps are flat arrays, as in RESP2.
 
-import { connect } from 'node:net';
+import { askRaw } from '../../../scripts/testing/clients/raw-client.ts';
 
 export type Shape =
   | string
@@ -60,19 +60,10 @@ export function decode(reply: string): Shape {
   return shape;
 }
 
-const MARK = 'the reply follows';
-
 /** The raw bytes of a server's reply, as latin1 text. */
 export async function ask(port: number, protocol: 2 | 3, ...args: string[]): Promise<string> {
-  const socket = connect(port, '127.0.0.1').setEncoding('latin1');
-  let text = '';
-  try {
-    // The reply to QUIT comes last, and the server closes the connection.
-    const commands = [['HELLO', String(protocol)], ['ECHO', MARK], args, ['QUIT']];
-    socket.write(commands.map((command) => encode(command, 2)).join(''));
-    for await (const chunk of socket) text += chunk;
-  } finally {
-    socket.destroy();
-  }
-  return text.slice(text.indexOf(MARK) + MARK.length + '\r\n'.length, -'+OK\r\n'.length);
+  const commands = [['HELLO', String(protocol)], args].map((words) =>
+    Buffer.from(encode(words, 2)),
+  );
+  return (await askRaw(port, ...commands))[1];
 }

@@ -1,69 +1,20 @@
 // A client that sees the bytes of replies.
 
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
 import { RawReplies } from '@slotmesh/router';
-
-const decoder = new TextDecoder('latin1');
+import { RespClient } from './resp-client.ts';
 
 /** The bulk strings in a reply. */
 export function stringsIn(reply: string): string[] {
   return [...reply.matchAll(/\$\d+\r\n([^\r]*)/g)].map(([, text]) => text);
 }
 
-export class RawClient {
-  readonly socket: Socket;
-  /** Replies that were not taken yet, as text with one character per byte. */
-  readonly #replies: string[] = [];
+/** A reply is text with one character per byte. */
+export class RawClient extends RespClient<string> {
   readonly #reader: RawReplies = new RawReplies();
-  #wake: () => void = () => undefined;
-  #isClosed = false;
-
-  private constructor(socket: Socket) {
-    this.socket = socket;
-    socket.on('data', (chunk) => {
-      const reader = this.#reader;
-      reader.push(chunk);
-      while (reader.next()) {
-        this.#replies.push(decoder.decode(reader.bytes.subarray(reader.start, reader.end)));
-      }
-      this.#wake();
-    });
-    socket.on('error', () => undefined);
-    socket.on('close', () => {
-      this.#isClosed = true;
-      this.#wake();
-    });
-  }
-
-  static async connect(port: number): Promise<RawClient> {
-    const socket = connect({ port, host: '127.0.0.1', noDelay: true });
-    await once(socket, 'connect');
-    return new RawClient(socket);
-  }
 
   /** Sends an inline command and returns the bytes of its reply. */
   call(line: string): Promise<string> {
-    this.socket.write(`${line}\r\n`);
-    return this.next();
-  }
-
-  /** The next reply. Rejects if the connection ends before it. */
-  async next(): Promise<string> {
-    for (;;) {
-      const reply = this.#replies.shift();
-      if (reply !== undefined) return reply;
-      if (this.#isClosed) throw new Error('the connection was closed');
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-  }
-
-  async take(count: number): Promise<string[]> {
-    const replies: string[] = [];
-    while (replies.length < count) replies.push(await this.next());
-    return replies;
+    return this.write(`${line}\r\n`).next();
   }
 
   /** All keys that match a pattern. With few keys per step, so that there are many steps. */
@@ -78,13 +29,18 @@ export class RawClient {
     return keys;
   }
 
-  /** Resolves when the other side has closed the connection. */
-  async closed(): Promise<void> {
-    this.socket.resume();
-    if (!this.#isClosed) await once(this.socket, 'close');
+  protected decode(chunk: Buffer): void {
+    const reader = this.#reader;
+    reader.push(chunk);
+    while (reader.next()) {
+      this.deliver(Buffer.from(reader.bytes.subarray(reader.start, reader.end)).toString('latin1'));
+    }
   }
+}
 
-  close(): void {
-    this.socket.destroy();
-  }
+/** Sends encoded commands on a new connection, and returns their replies. */
+export function askRaw(port: number, ...commands: readonly Uint8Array[]): Promise<string[]> {
+  return RawClient.with(port, (client) =>
+    client.write(Buffer.concat(commands)).take(commands.length),
+  );
 }

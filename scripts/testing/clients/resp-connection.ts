@@ -1,15 +1,14 @@
 // A plain RESP2 connection to one node, decoded by redis-parser: a judge that shares no code with the node it talks to.
 
 import { createRequire } from 'node:module';
-import { connect, type Socket } from 'node:net';
+import { RespClient } from './resp-client.ts';
+
+export { ConnectionLostError } from './resp-client.ts';
+
+export type Command = readonly (string | number)[];
 
 /** A reply: simple and bulk strings as text, null for the null replies. */
 export type Reply = string | number | null | Reply[];
-
-/** The connection is gone, or could not be made: what happened to a command that was sent is unknown. */
-export class ConnectionLostError extends Error {
-  override readonly name = 'ConnectionLostError';
-}
 
 interface ParserOptions {
   returnReply(reply: Reply): void;
@@ -23,12 +22,7 @@ const Parser = createRequire(import.meta.url)('redis-parser') as new (
   options: ParserOptions,
 ) => ReplyParser;
 
-interface Waiting {
-  resolve(reply: Reply): void;
-  reject(error: Error): void;
-}
-
-function encode(args: readonly (string | number)[]): string {
+function encode(args: Command): string {
   const parts = args.map((arg) => {
     const text = String(arg);
     return `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
@@ -36,79 +30,55 @@ function encode(args: readonly (string | number)[]): string {
   return `*${args.length}\r\n${parts.join('')}`;
 }
 
-/** Commands are answered in order; a lost connection rejects those that wait. */
-export class RespConnection {
-  readonly #socket: Socket;
-  readonly #waiting: Waiting[] = [];
-  #failure: Error | null = null;
-
-  private constructor(socket: Socket) {
-    this.#socket = socket;
-    const parser = new Parser({
-      returnReply: (reply) => this.#waiting.shift()?.resolve(reply),
-      returnError: (error) => this.#waiting.shift()?.reject(error),
-      returnFatalError: (error) => this.#fail(error),
-    });
-    socket.on('data', (chunk: Buffer) => parser.execute(chunk));
-    socket.on('error', (error) => this.#fail(new ConnectionLostError(error.message)));
-    socket.on('end', () => this.#fail(new ConnectionLostError('the server ended it')));
-    socket.on('close', () => this.#fail(new ConnectionLostError('closed')));
-  }
-
-  static open(port: number): Promise<RespConnection> {
-    return new Promise((resolve, reject) => {
-      const socket = connect({ port, host: '127.0.0.1', noDelay: true });
-      const fail = (error: Error): void => reject(new ConnectionLostError(error.message));
-      socket.once('error', fail);
-      socket.once('connect', () => {
-        socket.off('error', fail);
-        resolve(new RespConnection(socket));
-      });
-    });
-  }
-
-  get isOpen(): boolean {
-    return this.#failure === null;
-  }
+/** Replies that no command waits for are dropped. */
+export class RespConnection extends RespClient<Reply | Error> {
+  readonly #parser = new Parser({
+    returnReply: (reply) => this.isAwaited && this.deliver(reply),
+    returnError: (error) => this.isAwaited && this.deliver(error),
+    returnFatalError: (error) => this.fail(error),
+  });
 
   /** Sends one command. Rejects with the server's error, its text being the message. */
-  call(...args: readonly (string | number)[]): Promise<Reply> {
-    if (this.#failure !== null) return Promise.reject(this.#failure);
-    return new Promise((resolve, reject) => {
-      this.#waiting.push({ resolve, reject });
-      this.#socket.write(encode(args));
-    });
+  async call(...args: Command): Promise<Reply> {
+    return succeeded(await this.write(encode(args)).next());
+  }
+
+  async text(...args: Command): Promise<string> {
+    return String(await this.call(...args));
   }
 
   /**
    * Sends commands in one write, so that a server executes them one after the other. An error of the server is a value
    * among the replies, and so is a ConnectionLostError where a reply did not come.
    */
-  callAll(commands: readonly (readonly (string | number)[])[]): Promise<(Reply | Error)[]> {
+  callAll(commands: readonly Command[]): Promise<(Reply | Error)[]> {
     return this.exchange(commands.map(encode).join(''), commands.length);
   }
 
   /** The same for `count` commands that are encoded already. */
   exchange(commands: string | Uint8Array, count: number): Promise<(Reply | Error)[]> {
-    const replies = Array.from(
-      { length: count },
-      () => new Promise<Reply>((resolve, reject) => this.#waiting.push({ resolve, reject })),
-    );
-    const settled = Promise.allSettled(replies);
-    if (this.#failure === null) this.#socket.write(commands);
-    else this.#fail(this.#failure);
-    return settled.then((all) =>
-      all.map((one) => (one.status === 'fulfilled' ? one.value : (one.reason as Error))),
+    this.write(commands);
+    return Promise.all(
+      Array.from({ length: count }, () => this.next().catch((error: Error) => error)),
     );
   }
 
-  close(): void {
-    this.#socket.destroy();
+  /** Like `callAll`, but rejects with the first error. */
+  async pipeline(commands: readonly Command[]): Promise<Reply[]> {
+    return (await this.callAll(commands)).map(succeeded);
   }
 
-  #fail(error: Error): void {
-    this.#failure ??= error;
-    this.#socket.destroy();
-    for (const { reject } of this.#waiting.splice(0)) reject(error);
+  protected decode(chunk: Buffer): void {
+    this.#parser.execute(chunk);
   }
+}
+
+/** The reply of the server on a port to one command, as text. */
+export function ask(port: number, ...args: Command): Promise<string> {
+  return RespConnection.with(port, (connection) => connection.text(...args));
+}
+
+function succeeded(reply: Reply | Error): Reply {
+  if (reply instanceof Error) throw reply;
+  return reply;
 }

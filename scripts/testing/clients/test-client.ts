@@ -1,72 +1,46 @@
-// A RESP client for tests: one command at a time, replies as the decoder gives them.
+// The client for RESP3 and binary data: replies as our decoder gives them.
 
-import { connect, type Socket } from 'node:net';
-import { encodeCommand, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import {
+  encodeCommand,
+  encodeCommands,
+  type Reply,
+  ReplyDecoder,
+  ReplyError,
+} from '@slotmesh/resp';
+import { RespClient } from './resp-client.ts';
 
-export class TestClient {
-  readonly socket: Socket;
+export class DecodingClient extends RespClient<Reply> {
   readonly #decoder = new ReplyDecoder();
-  readonly #replies: Reply[] = [];
-  #wake: () => void = () => undefined;
-  #closed = false;
-  /** Resolves when the connection is over. */
-  readonly closed: Promise<void>;
-
-  private constructor(socket: Socket) {
-    this.socket = socket;
-    socket.on('data', (chunk) => {
-      this.#decoder.push(chunk);
-      for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
-        this.#replies.push(reply);
-      }
-      this.#wake();
-    });
-    socket.on('error', () => undefined);
-    this.closed = new Promise((resolve) => {
-      socket.on('close', () => {
-        this.#closed = true;
-        this.#wake();
-        resolve();
-      });
-    });
-  }
-
-  /** Connects to a port of 127.0.0.1, or to a unix socket. */
-  static async connect(target: number | string, host = '127.0.0.1'): Promise<TestClient> {
-    const socket = typeof target === 'string' ? connect(target) : connect({ port: target, host });
-    await new Promise<void>((resolve, reject) => {
-      socket.once('connect', resolve);
-      socket.once('error', reject);
-    });
-    return new TestClient(socket);
-  }
 
   /** The reply to a command; an error reply is a ReplyError among the values. */
-  async call(...args: (string | Uint8Array)[]): Promise<Reply> {
-    this.socket.write(encodeCommand(args));
-    return this.next();
+  call(...args: (string | number | Uint8Array)[]): Promise<Reply> {
+    return this.write(encodeCommand(args)).next();
   }
 
-  /** The same as text: bytes decoded, errors as their message. */
+  protected decode(chunk: Buffer): void {
+    this.#decoder.push(chunk);
+    for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
+      this.deliver(reply);
+    }
+  }
+}
+
+export class TestClient extends DecodingClient {
+  /** The reply as text: bytes decoded, errors as their message. */
   async text(...args: (string | Uint8Array)[]): Promise<string> {
     return asText(await this.call(...args));
   }
+}
 
-  /** The next reply; rejects if the connection ends before it. */
-  async next(): Promise<Reply> {
-    for (;;) {
-      const reply = this.#replies.shift();
-      if (reply !== undefined) return reply;
-      if (this.#closed) throw new Error('the connection was closed');
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-  }
-
-  close(): void {
-    this.socket.destroy();
-  }
+/** The replies in RESP3 to commands on a new connection. */
+export function askInResp3(
+  port: number,
+  commands: readonly (readonly (string | Uint8Array)[])[],
+): Promise<Reply[]> {
+  return TestClient.with(port, async (client) => {
+    await client.call('HELLO', '3');
+    return client.write(encodeCommands(commands)).take(commands.length);
+  });
 }
 
 export function asText(reply: Reply): string {

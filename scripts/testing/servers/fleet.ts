@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { eventually, until, type WaitOptions } from '../eventually.ts';
 import { runRedisCli, type ToolResult } from '../redis-server.ts';
-import { type ClusterNode, clusterInfo, clusterNodes } from './cluster-view.ts';
+import { type Askable, type ClusterNode, clusterInfo, clusterNodes } from './cluster-view.ts';
 import { type ServerKind, ServerProcess } from './server-process.ts';
 
 const PATIENTLY: WaitOptions = { timeoutMs: 60_000 };
@@ -28,6 +28,36 @@ export class Fleet {
   async dispose(): Promise<void> {
     await Promise.all(this.servers.splice(0).map((server) => server.dispose()));
   }
+}
+
+/** Runs `work` with a server of each kind, and stops the whole fleet afterwards. */
+export async function withFleet<Result>(
+  kinds: readonly ServerKind[],
+  args: readonly string[],
+  work: (servers: ServerProcess[], fleet: Fleet) => Promise<Result>,
+): Promise<Result> {
+  const fleet = new Fleet();
+  try {
+    return await work(await fleet.start(kinds, args), fleet);
+  } finally {
+    await fleet.dispose();
+  }
+}
+
+/** Moves slots by CLUSTER MIGRATESLOTS, and waits for its success. */
+export async function migrateSlots(
+  source: Pick<ServerProcess, 'call'>,
+  target: Askable,
+  [first, last]: readonly [number, number],
+  options: WaitOptions,
+): Promise<void> {
+  const id = await target.text('CLUSTER', 'MYID');
+  await source.call('CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', first, last, 'NODE', id);
+  const hasEnded = async (): Promise<void> => {
+    const [latest] = (await source.call('CLUSTER', 'GETSLOTMIGRATIONS')) as unknown[][];
+    assert.ok(latest.includes('success'), String(latest));
+  };
+  await eventually('the slots have moved', hasEnded, options);
 }
 
 /** `redis-cli --cluster create` over the servers, all primaries. */

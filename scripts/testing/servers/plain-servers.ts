@@ -5,12 +5,13 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { RespConnection } from '../clients/resp-connection.ts';
 import { eventually, type WaitOptions } from '../eventually.ts';
+import type { Askable } from './cluster-view.ts';
 import { Fleet } from './fleet.ts';
 import { replicationState } from './replication-state.ts';
 import type { ServerKind, ServerProcess } from './server-process.ts';
 
 /** Pause of a load between two batches: writes come all the time, and leave the processor to the servers. */
-export const LOAD_PAUSE_MS = 1;
+const LOAD_PAUSE_MS = 1;
 
 const DIRECTIVES = [
   ...['--cluster-enabled', 'no', '--enable-debug-command', 'yes'],
@@ -73,7 +74,7 @@ export function untilEqual(
 }
 
 /** A number of INFO. */
-export async function infoNumber(server: ServerProcess, name: string): Promise<number> {
+export async function infoNumber(server: Askable, name: string): Promise<number> {
   const text = await server.text('INFO', 'everything');
   const found = new RegExp(`^${name}:(-?\\d+)`, 'm').exec(text);
   if (found === null) throw new Error(`INFO has no ${name}`);
@@ -90,58 +91,55 @@ export function errorOf(server: ServerProcess, ...args: (string | number)[]): Pr
   );
 }
 
-/** Commands that change keys of all kinds of sizes, some of which expire, until it is stopped. */
-export class WriteLoad {
-  readonly #connection: RespConnection;
+/** Sends batch after batch of commands until it is stopped. */
+export class BatchLoad {
+  /** Answered so far. */
+  writes = 0;
   #stopping = false;
-  #writes = 0;
   readonly #running: Promise<void>;
 
-  private constructor(connection: RespConnection) {
-    this.#connection = connection;
-    this.#running = this.#run();
-    this.#running.catch(() => undefined); // `stop` tells it
-  }
-
-  static async start(server: ServerProcess): Promise<WriteLoad> {
-    return new WriteLoad(await RespConnection.open(server.port));
-  }
-
-  /** Answered so far. */
-  get writes(): number {
-    return this.#writes;
+  /** `send` gets the number of writes so far, and returns the replies to one batch. */
+  constructor(send: (writes: number) => Promise<unknown[]>, finish: () => unknown) {
+    const run = async (): Promise<void> => {
+      while (!this.#stopping) {
+        this.writes += (await send(this.writes)).length;
+        await delay(LOAD_PAUSE_MS);
+      }
+      await finish();
+    };
+    this.#running = run();
+    this.#running.catch(() => undefined); // `stop` throws it
   }
 
   /** Resolves when the last write has been answered. */
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
     this.#stopping = true;
-    await this.#running;
-    this.#connection.close();
+    return this.#running;
   }
+}
 
-  async #run(): Promise<void> {
-    while (!this.#stopping) {
-      const n = this.#writes;
-      const key = `load:${n % 5000}`;
-      const replies = await this.#connection.callAll([
-        ['SET', key, `${n}`.repeat(1 + (n % 50))],
+/** Commands that change keys of all kinds of sizes, some of which expire. */
+export class WriteLoad extends BatchLoad {
+  static async start(server: ServerProcess): Promise<WriteLoad> {
+    const connection = await RespConnection.open(server.port);
+    const send = (n: number): Promise<unknown[]> =>
+      connection.pipeline([
+        ['SET', `load:${n % 5000}`, `${n}`.repeat(1 + (n % 50))],
         ['APPEND', `load:appended:${n % 7}`, `${n},`],
         ['INCR', 'load:count'],
         ['SET', `load:expiring:${n % 100}`, n, 'PX', 20 + (n % 400)],
         ['SETRANGE', `load:range:${n % 10}`, n % 1000, 'abc'],
         ['DEL', `load:${(n * 7) % 5000}`],
       ]);
-      for (const reply of replies) if (reply instanceof Error) throw reply;
-      this.#writes += replies.length;
-      await delay(LOAD_PAUSE_MS);
-    }
+    return new WriteLoad(send, () => connection.close());
   }
 }
 
-export async function untilLinkUp(replica: ServerProcess): Promise<void> {
-  await eventually('the link is up', async () => {
+export async function untilLinkUp(replica: ServerProcess, options?: WaitOptions): Promise<void> {
+  const isUp = async (): Promise<void> => {
     if (!(await replicationState(replica)).linkUp) throw new Error('it is down');
-  });
+  };
+  await eventually('the link is up', isUp, options);
 }
 
 /** Fills a server with strings; the keys are the caller's by their prefix. */

@@ -3,14 +3,12 @@
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { eventually, type WaitOptions } from '../eventually.ts';
-import { type ClusterNode, clusterNodes } from './cluster-view.ts';
+import { BUS_PORT_OFFSET } from '../ports.ts';
+import { clusterNodes, myself } from './cluster-view.ts';
 import { CutNetwork, type Seat } from './cut-network.ts';
 import { introduce, untilAgreed } from './fleet.ts';
 import { replicationState } from './replication-state.ts';
 import { type ServerKind, ServerProcess } from './server-process.ts';
-
-/** The bus of a node listens this far above its port, unless it is told otherwise. */
-const BUS_PORT_OFFSET = 10_000;
 
 export interface ReplicaClusterOptions {
   readonly kind: ServerKind;
@@ -110,7 +108,7 @@ export class ReplicaCluster {
     const claims = await Promise.all(
       shard.members
         .filter((member) => this.responsive.includes(member))
-        .map(async (member) => ({ member, self: await ownLine(member).catch(() => null) })),
+        .map(async (member) => ({ member, self: await myself(member.server).catch(() => null) })),
     );
     const primaries = claims.flatMap(({ member, self }) =>
       self !== null && self.slots !== '' && self.flags.includes('master')
@@ -287,9 +285,4 @@ function announcements(seat: Seat | null): string[] {
     ...['--cluster-announce-port', String(seat.clientPort)],
     ...['--cluster-announce-bus-port', String(seat.busPort)],
   ];
-}
-
-async function ownLine({ server }: Member): Promise<ClusterNode | null> {
-  const nodes = await clusterNodes(server);
-  return nodes.find(({ flags }) => flags.includes('myself')) ?? null;
 }

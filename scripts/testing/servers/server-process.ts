@@ -4,7 +4,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type Reply, RespConnection } from '../clients/resp-connection.ts';
@@ -18,6 +18,8 @@ export interface ServerKind {
   readonly command: string;
   /** What stands before the directives. */
   readonly args: readonly string[];
+  /** Directives that every server of this kind gets, as on the command line. */
+  readonly directives?: readonly string[];
 }
 
 const bin = fileURLToPath(new URL('../../../apps/node/bin/slotmesh-node', import.meta.url));
@@ -107,6 +109,9 @@ export class ServerProcess {
   /** Starts a node on a free port, in a folder of its own; resolves when it answers. */
   static async start(kind: ServerKind, args: readonly string[] = []): Promise<ServerProcess> {
     if (kind === slotmeshNode && !existsSync(bin)) throw new Error(`${bin} is missing`);
+    if (isAbsolute(kind.command) && !existsSync(kind.command)) {
+      throw new Error(`${kind.name} is not installed: ${kind.command} is missing`);
+    }
     for (let attempt = 1; ; attempt++) {
       const server = new ServerProcess(kind, await freeClusterPort(), args);
       try {
@@ -203,6 +208,7 @@ export class ServerProcess {
         ...this.kind.args,
         this.configPath,
         ...['--port', String(this.port), '--dir', this.directory.path],
+        ...(this.kind.directives ?? []),
         ...this.#args,
       ],
       { cwd: this.directory.path, stdio: ['ignore', 'pipe', 'pipe'], detached: true },

@@ -1,20 +1,15 @@
 // The benchmark runs with tiny inputs, so that it cannot rot. Its results mean nothing here.
 
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { findBrowser } from '../../../../scripts/testing/browser.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
+import { quickOutput } from '../../../../scripts/testing/quick-output.ts';
 import { run } from '../../bench/page.bench.ts';
 
 describeIfInstalled('chromium', findBrowser() !== null, 'the benchmark of the page', () => {
   it('prints its tables', { timeout: 300_000 }, async () => {
-    const log = vi.spyOn(console, 'log').mockImplementation(() => {});
-    try {
-      await run({ quick: true });
-      const output = log.mock.calls.flat().join('\n');
-      expect(output).toMatch(/^after a promotion +1( +-?\d+){2}$/m);
-      expect(output).toMatch(/^ *1 min( +[\d.]+){4}$/m);
-    } finally {
-      log.mockRestore();
-    }
+    const output = await quickOutput(run);
+    expect(output).toMatch(/^after a promotion +1( +-?\d+){2}$/m);
+    expect(output).toMatch(/^ *1 min( +[\d.]+){4}$/m);
   });
 });

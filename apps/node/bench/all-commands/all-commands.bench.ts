@@ -1,10 +1,9 @@
 // CPU time of every command, with small and with large arguments, as a multiple of a peer's. The worst rows come first.
 // `--only=` takes commands (`SINTER`), starts of rows (`'CLIENT LIST'`), and the groups of stages.ts (`sorted-sets`).
 
-import { type Pair, withServers } from '../../../../scripts/bench/peers.ts';
-import { formatNs, table } from '../../../../scripts/bench-kit.ts';
-import { ensureNewerServers } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet } from '../../../../scripts/testing/servers/fleet.ts';
+import { type Servers, STANDALONE, withServers } from '../../../../scripts/bench/peers.ts';
+import { type BenchOptions, formatNs, table } from '../../../../scripts/bench-kit.ts';
+import { withFleet } from '../../../../scripts/testing/servers/fleet.ts';
 import { slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
 import { Client } from '../growth/client.ts';
 import { commandsOf } from './coverage.ts';
@@ -14,14 +13,11 @@ import { STAGES, type Stage } from './stages.ts';
 import { WORKLOADS } from './workloads.ts';
 
 const WORKLOAD_ROUNDS = 3;
-const STANDALONE = ['--cluster-enabled', 'no', '--enable-debug-command', 'local'];
+const DIRECTIVES = [...STANDALONE, '--enable-debug-command', 'local'];
 
 type Line = Result & { readonly row: string; readonly peer: string };
 
-export async function run(options: { quick: boolean; only?: readonly string[] }): Promise<void> {
-  const { quick, only = [] } = options;
-  const problem = ensureNewerServers(console.log);
-  if (problem !== null) throw new Error(problem);
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const lines: Line[] = [];
   const failures: string[] = [];
   for (const stage of STAGES) {
@@ -53,26 +49,21 @@ function chosenRows({ groups }: Stage, only: readonly string[]): string[] {
   );
 }
 
-async function withStage(stage: Stage, work: (pair: Pair) => Promise<void>): Promise<void> {
+function withStage(stage: Stage, work: (pair: Servers) => Promise<void>): Promise<void> {
   const kinds = [slotmeshNode, stage.peer];
-  const fillAndWork = async ([ours, theirs]: readonly Pair[0][]): Promise<void> => {
-    for (const { port } of [ours, theirs]) {
-      const client = await Client.open(port);
-      for (const [text, count] of stage.data) await send(client, text, count);
-      client.close();
+  const fillAndWork = async (pair: Servers): Promise<void> => {
+    for (const { port } of pair) {
+      await Client.with(port, async (client) => {
+        for (const [text, count] of stage.data) await send(client, text, count);
+      });
     }
-    await work([ours, theirs]);
+    await work(pair);
   };
-  if (stage.isCluster) return withServers(kinds, fillAndWork);
-  const fleet = new Fleet();
-  try {
-    await fillAndWork(await fleet.start(kinds, STANDALONE));
-  } finally {
-    await fleet.dispose();
-  }
+  if (stage.isCluster) return withServers(kinds, [], fillAndWork);
+  return withFleet(kinds, DIRECTIVES, fillAndWork);
 }
 
-function measure(row: string, pair: Pair, quick: boolean): Promise<Result> {
+function measure(row: string, pair: Servers, quick: boolean): Promise<Result> {
   const workload = WORKLOADS.get(row);
   if (workload === undefined) return measureRow(row, pair, quick);
   const turns = pair.map((server) => () => workload(server, quick ? 0.01 : 1));

@@ -2,8 +2,9 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { cpuMicroseconds, type Pair, threadMicroseconds } from '../../../../scripts/bench/peers.ts';
-import { median } from '../../../../scripts/bench-kit.ts';
+import { cpuMicroseconds, threadMicroseconds } from '../../../../scripts/bench/costs.ts';
+import type { Servers } from '../../../../scripts/bench/peers.ts';
+import { takeTurns } from '../../../../scripts/bench/rounds.ts';
 import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { Client } from '../growth/client.ts';
 import type { Requests } from '../growth/template.ts';
@@ -30,14 +31,9 @@ export interface Result {
 /** Does the work of one turn on one server, and returns its CPU time per repetition. */
 export type Turn = () => Promise<number>;
 
-export async function compare([ours, theirs]: readonly Turn[], rounds: number): Promise<Result> {
-  const samples: [number, number][] = [];
-  while (samples.length < rounds) samples.push([await ours(), await theirs()]);
-  return {
-    oursUs: median(samples.map(([us]) => us)),
-    theirsUs: median(samples.map(([, us]) => us)),
-    ratio: median(samples.map(([oursUs, theirsUs]) => oursUs / theirsUs)),
-  };
+export async function compare(turns: readonly Turn[], rounds: number): Promise<Result> {
+  const results = await takeTurns(turns, { rounds }, (turn) => turn());
+  return { oursUs: results.median(0), theirsUs: results.median(1), ratio: results.ratio() };
 }
 
 /** The CPU time that all threads of a server take during `work`, in microseconds. */
@@ -51,7 +47,7 @@ export async function cpuOf({ pid }: ServerProcess, work: () => Promise<unknown>
 }
 
 /** Rejects if any reply is an error, or if a pipeline ends with a null, which means that the row has missed its data. */
-export async function measureRow(row: string, pair: Pair, quick: boolean): Promise<Result> {
+export async function measureRow(row: string, pair: Servers, quick: boolean): Promise<Result> {
   const clients = await Promise.all(pair.map(({ port }) => Client.open(port)));
   const turnsOf = (count: number) =>
     Promise.all(pair.map((server, i) => turnOf(row, count, server, clients[i])));

@@ -1,8 +1,9 @@
 // Rows that are more than one client's commands. Each starts and ends with an empty server.
 
 import assert from 'node:assert/strict';
-import { fill, pump, SetBatch } from '../../../../scripts/bench/peers.ts';
+import { fill, pump, SetBatch } from '../../../../scripts/bench/loads.ts';
 import { until } from '../../../../scripts/testing/eventually.ts';
+import { infoNumber } from '../../../../scripts/testing/servers/plain-servers.ts';
 import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { Client } from '../growth/client.ts';
 import { cpuOf } from './measure.ts';
@@ -50,13 +51,13 @@ async function evict(server: ServerProcess, scale: number): Promise<number> {
   const keys = 100_000 * scale;
   await server.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru');
   await fill(server.port, Math.max(keys, 20_000), { valueBytes: 100 });
-  await server.call('CONFIG', 'SET', 'maxmemory', await infoOf(server, 'used_memory'));
+  await server.call('CONFIG', 'SET', 'maxmemory', await infoNumber(server, 'used_memory'));
   await server.call('CONFIG', 'RESETSTAT');
   const us = await cpuOf(server, () =>
     fill(server.port, keys, { valueBytes: 100, prefix: 'new:' }),
   );
   assert.ok(
-    scale < 1 || (await infoOf(server, 'evicted_keys')) > keys / 2,
+    scale < 1 || (await infoNumber(server, 'evicted_keys')) > keys / 2,
     'few keys were evicted',
   );
   await server.call('CONFIG', 'SET', 'maxmemory', 0);
@@ -76,8 +77,4 @@ async function expire(server: ServerProcess, scale: number): Promise<number> {
     await until('all keys have expired', isEmpty, { timeoutMs: 300_000 });
   });
   return us / keys;
-}
-
-async function infoOf(server: ServerProcess, field: string): Promise<number> {
-  return Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(await server.text('INFO'))?.[1]);
 }

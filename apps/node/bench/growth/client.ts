@@ -1,10 +1,8 @@
 // A client for millions of replies: it counts them, and decodes only those that are asked for.
 
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
 import { encodeCommand, ReplyDecoder } from '@slotmesh/resp';
 import { RawReplies } from '@slotmesh/router';
+import { RespClient } from '../../../../scripts/testing/clients/resp-client.ts';
 import type { Requests } from './template.ts';
 
 const MINUS = 0x2d;
@@ -19,43 +17,19 @@ interface Exchange {
   /** An error is the only reply of a command that would have had many. */
   readonly endsAtError: boolean;
   error: string | null;
-  resolve(last: Uint8Array): void;
-  reject(error: Error): void;
 }
 
-export class Client {
-  readonly #socket: Socket;
+export class Client extends RespClient<Uint8Array | RefusedError> {
   readonly #replies = new RawReplies();
   #exchange: Exchange | null = null;
 
-  private constructor(socket: Socket) {
-    this.#socket = socket.setNoDelay();
-    socket.on('data', (chunk: Buffer) => this.#read(chunk));
-    socket.on('error', () => undefined); // 'close' follows
-    socket.on('close', () => this.#exchange?.reject(new Error('the connection was closed')));
-  }
-
-  /** With `ca`, it uses TLS. */
-  static async open(port: number, ca?: string): Promise<Client> {
-    const address = { port, host: '127.0.0.1' };
-    const socket = ca === undefined ? connect(address) : connectTls({ ...address, ca });
-    await once(socket, ca === undefined ? 'connect' : 'secureConnect');
-    return new Client(socket);
-  }
-
   /** Sends commands, and waits for this many replies and pushes. Returns the last one. Rejects if one is an error. */
-  send({ pieces, count }: Requests, replies = count): Promise<Uint8Array> {
-    return new Promise((resolve, reject) => {
-      if (this.#socket.destroyed) reject(new Error('the connection was closed'));
-      this.#exchange = {
-        left: replies,
-        endsAtError: replies !== count,
-        error: null,
-        resolve,
-        reject,
-      };
-      for (const piece of pieces) this.#socket.write(piece);
-    });
+  async send({ pieces, count }: Requests, replies = count): Promise<Uint8Array> {
+    this.#exchange = { left: replies, endsAtError: replies !== count, error: null };
+    for (const piece of pieces) this.write(piece);
+    const last = await this.next();
+    if (last instanceof RefusedError) throw last;
+    return last;
   }
 
   /** The reply as text. The elements of an array are joined by commas. */
@@ -71,11 +45,7 @@ export class Client {
     return new RegExp(`^${field}:(.*)\r`, 'm').exec(await this.call('INFO'))?.[1] ?? '';
   }
 
-  close(): void {
-    this.#socket.destroy();
-  }
-
-  #read(chunk: Buffer): void {
+  protected decode(chunk: Buffer): void {
     const replies = this.#replies;
     replies.push(chunk);
     while (replies.next()) {
@@ -88,8 +58,8 @@ export class Client {
       }
       if (--exchange.left > 0) continue;
       this.#exchange = null;
-      if (exchange.error === null) exchange.resolve(bytes.subarray(start, end));
-      else exchange.reject(new RefusedError(exchange.error));
+      if (exchange.error === null) this.deliver(bytes.subarray(start, end));
+      else this.deliver(new RefusedError(exchange.error));
     }
   }
 }

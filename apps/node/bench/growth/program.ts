@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { cpuMicroseconds } from '../../../../scripts/bench/peers.ts';
+import { cpuMicroseconds } from '../../../../scripts/bench/costs.ts';
 import { Client } from './client.ts';
 
 export const HEAP_MB = 256;
@@ -23,6 +23,8 @@ export class Program {
   peakBytes = 0;
   /** What it took without data. */
   idleBytes = 0;
+  /** Steps of its scene that have begun since it started. */
+  stepsBegun = 0;
   readonly #child: ChildProcess;
   #isStopped = false;
 

@@ -122,10 +122,8 @@ export class Scene {
   }
 
   async connect(port: number, isTls = false): Promise<Client> {
-    const client = await Client.open(
-      port,
-      isTls ? this.#options.certificates.client.ca : undefined,
-    );
+    const ca = isTls ? this.#options.certificates.client.ca : undefined;
+    const client = await Client.open(port, { ca });
     this.#clients.push(client);
     return client;
   }

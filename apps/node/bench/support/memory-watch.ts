@@ -2,7 +2,7 @@
 // alone, which is what copy on write and their buffers cost. Linux only; elsewhere it is NaN.
 
 import { readFileSync } from 'node:fs';
-import { residentBytes } from '../../../../scripts/bench/peers.ts';
+import { residentBytes } from '../../../../scripts/bench/costs.ts';
 
 export interface MemoryPeak {
   /** Above what it was at the beginning. */

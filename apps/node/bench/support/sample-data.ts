@@ -1,7 +1,6 @@
 // The data of an application, for benchmarks of files and memory: mostly cached JSON, and small collections.
 
-import { encodeCommand } from '@slotmesh/resp';
-import { open } from '../../../../scripts/bench/peers.ts';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 
 const BATCH = 1000;
 const DAY_S = 86_400;
@@ -24,18 +23,10 @@ function commandFor(n: number): (string | number)[] {
 
 /** Creates `count` keys. */
 export async function fillWithSampleData(port: number, count: number): Promise<void> {
-  const socket = await open(port);
-  const chunks = socket[Symbol.asyncIterator]();
+  const connection = await RespConnection.open(port);
   for (let first = 0; first < count; first += BATCH) {
     const numbers = Array.from({ length: Math.min(BATCH, count - first) }, (_, i) => first + i);
-    socket.write(Buffer.concat(numbers.map((n) => encodeCommand(commandFor(n).map(String)))));
-    let replies = '';
-    while (replies.split('\n').length <= numbers.length) {
-      const { done, value } = await chunks.next();
-      if (done) throw new Error('the server has closed the connection');
-      replies += value.toString('latin1');
-    }
-    if (replies.includes('-')) throw new Error(`a write was refused: ${/-.*/.exec(replies)}`);
+    await connection.pipeline(numbers.map(commandFor));
   }
-  socket.destroy();
+  connection.close();
 }

@@ -6,6 +6,7 @@
 // and another process had the processor: what the server itself has done to it.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { quantile } from '../../../../scripts/bench-kit.ts';
 import { RunQueue } from '../../../../scripts/lib/run-queue.mjs';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 
@@ -61,8 +62,3 @@ process.once('message', async ({ port, pid }: Target) => {
   }
 });
 process.on('disconnect', () => process.exit(0));
-
-function quantile(values: readonly number[], share: number): number {
-  const sorted = Float64Array.from(values).sort();
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
-}

@@ -1,16 +1,21 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import type { Target } from './stall-probe.ts';
+import type { Stalls, Target } from './stall-probe.ts';
 
-/** Starts `stall-probe.ts` in a process of its own. */
-export async function startProbe(target: Target): Promise<ChildProcess> {
+/** Runs `work` beside `stall-probe.ts`, which has a process of its own. `stalls` returns its results so far. */
+export async function withProbe<Result>(
+  { port, pid }: Target,
+  work: (stalls: () => Promise<Stalls>) => Promise<Result>,
+): Promise<Result> {
   const register = new URL('../../../../scripts/lib/register-ts.mjs', import.meta.url).href;
-  const file = fileURLToPath(new URL('./stall-probe.ts', import.meta.url));
-  const probe = fork(file, [], {
+  const probe = fork(fileURLToPath(new URL('./stall-probe.ts', import.meta.url)), [], {
     execArgv: ['--disable-warning=ExperimentalWarning', '--import', register],
   });
-  probe.send(target);
+  probe.send({ port, pid });
   await once(probe, 'message');
-  return probe;
+  return work(async () => {
+    probe.send('longest');
+    return (await once(probe, 'message'))[0];
+  }).finally(() => probe.kill());
 }

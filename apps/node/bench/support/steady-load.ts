@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { encodeCommand } from '@slotmesh/resp';
-import { open } from '../../../../scripts/bench/peers.ts';
+import { openSocket } from '../../../../scripts/testing/clients/resp-client.ts';
 
 const CONNECTIONS = 20;
 const KEYS = 10_000;
@@ -47,7 +47,9 @@ export class SteadyLoad {
   }
 
   static async open(port: number): Promise<SteadyLoad> {
-    return new SteadyLoad(await Promise.all(Array.from({ length: CONNECTIONS }, () => open(port))));
+    return new SteadyLoad(
+      await Promise.all(Array.from({ length: CONNECTIONS }, () => openSocket(port))),
+    );
   }
 
   /** Sends `count` commands, those that are due once a millisecond, and waits for their replies. */

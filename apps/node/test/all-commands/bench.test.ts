@@ -1,17 +1,19 @@
 // Every row runs once, so that none can rot. The figures mean nothing here.
 
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
+import { quickOutput } from '../../../../scripts/testing/quick-output.ts';
 import { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { run } from '../../bench/all-commands/all-commands.bench.ts';
 import { measureRow } from '../../bench/all-commands/measure.ts';
 
 describeWithNewerServers('the benchmark of all commands', () => {
   it('gets no error from either server', async () => {
-    const log = vi.spyOn(console, 'log').mockImplementation(() => {});
-    onTestFinished(() => log.mockRestore());
-    await run({ quick: true });
-    expect(log.mock.calls.flat().join('\n')).toMatch(/geometric mean of \d{3} rows/);
+    const lines = await quickOutput(run);
+    expect(lines).toMatch(/geometric mean of \d{3} rows/);
+    for (const command of ['GET', 'SET', 'INCR', 'MGET', 'MSET', 'XREADGROUP']) {
+      expect(lines).toMatch(new RegExp(`Valkey 9 +(.* => )?${command} `));
+    }
   });
 
   it('refuses to measure an error or a missing key', async () => {

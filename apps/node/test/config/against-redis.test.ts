@@ -54,7 +54,7 @@ describeWithRedis('directives, held against redis-server', () => {
       ...['--save', '3600', '1', '300', '100', '60', '10000'],
       ...['--replica-ignore-disk-write-errors', 'yes'],
     ]);
-    client = await TestClient.connect(server.port);
+    client = await TestClient.open(server.port);
     real = asPairs(await client.call('config', 'get', '*'));
   });
 
@@ -247,7 +247,7 @@ describeWithRedis('directives, held against redis-server', () => {
       writeFileSync(path, file);
       const options = ['port', String(await freePort()), 'dir', server.dir];
       const child = await startOn(path, options);
-      const rewriter = await TestClient.connect(Number(options[1]));
+      const rewriter = await TestClient.open(Number(options[1]));
       if (file.includes('requirepass')) await rewriter.call('auth', 'a \x01"b');
       const changes = ['lfu-log-factor', '11', 'cluster-announce-hostname', 'h-1'];
       expect(await rewriter.text('config', 'set', ...changes)).toBe('OK');

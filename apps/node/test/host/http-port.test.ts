@@ -34,7 +34,7 @@ async function start(lines = '', options: Partial<NodeOptions> = {}) {
   loadConfigText(config, `${place}\ndir ${directory.path}\nsave ""\n${lines}`);
   const node = await Node.start({ config, writeLog: () => undefined, ...options });
   nodes.push(node);
-  return { node, client: await TestClient.connect(node.port) };
+  return { node, client: await TestClient.open(node.port) };
 }
 
 /** The status and the body, or the code of the connection's error. */
@@ -154,7 +154,7 @@ it('is not ready during a slow script', async () => {
   const running = client.text('EVAL', 'while true do end', '0');
   await expect.poll(() => get('/ready'), { timeout: 60_000 }).toContain('a slow script');
   expect(await get('/metrics')).toContain('\nslotmesh_ready 0\n');
-  await (await TestClient.connect(node.port)).call('SCRIPT', 'KILL');
+  await (await TestClient.open(node.port)).call('SCRIPT', 'KILL');
   expect(await running).toContain('Script killed');
 });
 

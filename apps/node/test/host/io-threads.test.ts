@@ -20,7 +20,7 @@ afterEach(async () => {
 });
 
 async function connect(target) {
-  const client = await TestClient.connect(target);
+  const client = await TestClient.open(target);
   cleanUps.push(() => client.close());
   expect(await client.text('PING')).toBe('PONG');
   return client;

@@ -23,7 +23,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 it('ends, and does not save what it has loaded so far', async () => {
   const first = await Node.start({ config, ...SILENT });
-  const client = await TestClient.connect(join(directory, 'socket'));
+  const client = await TestClient.open(join(directory, 'socket'));
   for (let i = 0; i < 200; i++) await client.call('SET', `key:${i}`, 'x'.repeat(10_000));
   expect(await first.stop()).toBe(true);
   const file = readFileSync(join(directory, 'dump.rdb'));
@@ -37,7 +37,7 @@ it('ends, and does not save what it has loaded so far', async () => {
   expect(readFileSync(join(directory, 'dump.rdb')).equals(file)).toBe(true);
 
   const third = await Node.start({ config, ...SILENT });
-  const again = await TestClient.connect(join(directory, 'socket'));
+  const again = await TestClient.open(join(directory, 'socket'));
   expect(await again.call('DBSIZE')).toBe(200);
   await third.stop();
 });

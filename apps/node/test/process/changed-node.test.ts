@@ -19,7 +19,7 @@ it('serves clients with the public API of a Node.js whose private parts have cha
   expect(await first.text('CONFIG', 'SET', 'port', String(port))).toBe('OK');
   // Without the private handles, the new port opens one tick after the reply.
   await first.text('PING');
-  const second = await TestClient.connect(port);
+  const second = await TestClient.open(port);
   onTestFinished(() => second.close());
   expect((await second.text('GET', 'k')) === value).toBe(true);
   node.child.kill('SIGTERM');

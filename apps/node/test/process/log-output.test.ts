@@ -20,7 +20,7 @@ afterEach(async () => {
 
 /** Sends commands whose handling writes log lines, and sees that they are answered. */
 async function makesLines(port: number): Promise<void> {
-  const client = await TestClient.connect(port);
+  const client = await TestClient.open(port);
   ends.push(() => client.close());
   for (let i = 0; i < 3; i++) expect(await client.text('save')).toMatch(/^(OK|ERR)/);
 }

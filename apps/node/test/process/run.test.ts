@@ -220,7 +220,7 @@ describe('ports and addresses that change while a node runs', () => {
     expect(await set(client, 'bind', '* -192.0.2.1')).toBe('OK');
     expect(await (await connect(node)).text('ping')).toBe('PONG');
     expect(await set(client, 'port', '0')).toBe('OK');
-    await expect(TestClient.connect(node.port)).rejects.toThrow('ECONNREFUSED');
+    await expect(TestClient.open(node.port)).rejects.toThrow('ECONNREFUSED');
     expect(await set(client, 'port', String(node.port))).toBe('OK');
     expect(await (await connect(node)).text('ping')).toBe('PONG');
   });
@@ -235,7 +235,7 @@ describe('ports and addresses that change while a node runs', () => {
     const port = await freeClusterPort();
     expect(await set(first, 'port', String(port))).toBe('OK');
     expect(await first.text('cluster', 'nodes')).toContain(`:${port}@${port + 10_000} myself`);
-    clients.push(await TestClient.connect(port), await TestClient.connect(port + 10_000));
+    clients.push(await TestClient.open(port), await TestClient.open(port + 10_000));
     await seen(`127.0.0.1:${port}@${port + 10_000} master - `);
   });
 });
@@ -290,7 +290,7 @@ describe.each(IO_THREADS)('who may talk to a node, io-threads %s', (threads) => 
   it('protected mode lets in nobody from outside', async ({ skip }) => {
     skip(outside === undefined, 'this machine has no IPv4 address but loopback');
     const node = await start(['--bind', '*']);
-    const stranger = await TestClient.connect(node.port, outside?.address);
+    const stranger = await TestClient.open(node.port, { host: outside?.address });
     clients.push(stranger);
     expect((await stranger.next()) as { message: string }).toMatchObject({
       message: expect.stringMatching(/^DENIED Redis is running in protected mode because/),
@@ -298,11 +298,11 @@ describe.each(IO_THREADS)('who may talk to a node, io-threads %s', (threads) => 
     await stranger.closed;
     const local = await connect(node);
     expect(await local.text('config', 'set', 'protected-mode', 'no')).toBe('OK');
-    const guest = await TestClient.connect(node.port, outside?.address);
+    const guest = await TestClient.open(node.port, { host: outside?.address });
     clients.push(guest);
     expect(await guest.text('ping')).toBe('PONG');
     await local.text('config', 'set', 'protected-mode', 'yes', 'requirepass', 'secret');
-    const known = await TestClient.connect(node.port, outside?.address);
+    const known = await TestClient.open(node.port, { host: outside?.address });
     clients.push(known);
     expect(await known.text('auth', 'secret')).toBe('OK');
   });

@@ -81,7 +81,7 @@ describe('a start', () => {
     while (!ready()) await new Promise(setImmediate);
     expect(readFileSync(join(node.dir, 'n.pid'), 'utf8')).toBe(`${node.pid}\n`);
     expect(statSync(join(node.dir, 'n.sock')).mode & 0o777).toBe(0o700);
-    const client = await TestClient.connect(join(node.dir, 'n.sock'));
+    const client = await TestClient.open(join(node.dir, 'n.sock'));
     expect(await client.text('client', 'info')).toContain('addr=n.sock:0');
     client.close();
     const exit = await node.end();
@@ -101,7 +101,7 @@ describe('a start', () => {
       input: 'timeout 77\n',
     });
     await node.logged('Ready to accept connections');
-    const client = await TestClient.connect(Number(port));
+    const client = await TestClient.open(Number(port));
     const read = await client.text('config', 'get', 'hz', 'timeout', 'lfu-*');
     expect(read.split('\n').sort()).toEqual(
       ['hz', '55', 'timeout', '77', 'lfu-log-factor', '44', 'lfu-decay-time', '66'].sort(),

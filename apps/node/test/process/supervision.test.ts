@@ -82,7 +82,7 @@ it('returns from daemonize yes when the node is ready, or with the reason why it
   expect((await NodeProcess.run(['-'], { dir, input }).exit).code).toBe(0);
   const pid = Number(readFileSync(pidFile, 'utf8'));
   try {
-    const client = await TestClient.connect(port);
+    const client = await TestClient.open(port);
     expect(await client.text('info', 'server')).toContain(`process_id:${pid}`);
     client.close();
     const { code, stderr } = await NodeProcess.run(['-', '--pidfile', ''], { dir, input }).exit;

@@ -9,7 +9,7 @@ import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { ReplicaCluster } from '../../../../scripts/testing/servers/replica-cluster.ts';
 import { replicationState } from '../../../../scripts/testing/servers/replication-state.ts';
-import { slotmeshVariant } from '../../bench/support/replicated.ts';
+import { slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
 
 /** What has ended and was not waited for by a parent is still listed, but not alive. */
 function isAlive(pid: number): boolean {
@@ -24,8 +24,8 @@ function isAlive(pid: number): boolean {
 
 describeWithRedis('a cluster with replicas', () => {
   it('fails over by each kind of fault', async () => {
-    const { kind, args } = slotmeshVariant;
-    const cluster = await ReplicaCluster.start({ kind, args, nodeTimeoutMs: 1000, cuttable: true });
+    const kind = slotmeshNode;
+    const cluster = await ReplicaCluster.start({ kind, nodeTimeoutMs: 1000, cuttable: true });
     try {
       expect(cluster.members).toHaveLength(6);
       expect(cluster.shards.map(({ lastSlot }) => lastSlot)).toEqual([5460, 10921, 16383]);

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { redisServer, slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
-import { slotmeshVariant } from '../../bench/support/replicated.ts';
 import { parseArguments, UsageError } from '../../soak/arguments.ts';
 import { soak } from '../../soak/soak.ts';
 
@@ -47,17 +46,17 @@ describe('the command line of the soak', () => {
 });
 
 const runs = [
-  { ...slotmeshVariant, wait: false, seed: 3 },
-  { ...slotmeshVariant, wait: true, seed: 1 },
+  { name: slotmeshNode.name, kind: slotmeshNode, wait: false, seed: 3 },
+  { name: slotmeshNode.name, kind: slotmeshNode, wait: true, seed: 1 },
 ];
 
 describeWithRedis('the soak', () => {
-  it.each(runs)('explains what is lost: $name, WAIT $wait', async ({ kind, args, wait, seed }) => {
+  it.each(runs)('explains what is lost: $name, WAIT $wait', async ({ kind, wait, seed }) => {
     const lines: string[] = [];
     const report = await soak(
       {
         ...{ kind, wait, seed, rounds: 2, minutes: null, nodeTimeoutMs: 1000, writers: 5 },
-        ...{ libraries: false, directives: args, moves: [] },
+        ...{ libraries: false, directives: [], moves: [] },
       },
       (line) => lines.push(line),
     );

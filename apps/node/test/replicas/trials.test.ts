@@ -4,18 +4,18 @@
 import { describe, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { ReplicaCluster } from '../../../../scripts/testing/servers/replica-cluster.ts';
-import { redisServer } from '../../../../scripts/testing/servers/server-process.ts';
-import { slotmeshVariant, type Variant } from '../../bench/support/replicated.ts';
+import type { ServerKind } from '../../../../scripts/testing/servers/server-process.ts';
+import { redisServer, slotmeshNode } from '../../../../scripts/testing/servers/server-process.ts';
 import { cutPrimary } from '../support/replicas/trials/cut-primary.ts';
 import { killPrimary } from '../support/replicas/trials/killed-primary.ts';
 import { pausePrimary } from '../support/replicas/trials/paused-primary.ts';
 import { overlapMs } from '../support/replicas/trials/probe.ts';
 
 async function withCluster(
-  { kind, args }: Variant,
+  kind: ServerKind,
   work: (cluster: ReplicaCluster) => Promise<void>,
 ): Promise<void> {
-  const cluster = await ReplicaCluster.start({ kind, args, nodeTimeoutMs: 1000, cuttable: true });
+  const cluster = await ReplicaCluster.start({ kind, nodeTimeoutMs: 1000, cuttable: true });
   try {
     await work(cluster);
   } finally {
@@ -35,36 +35,36 @@ describe('two rows of acknowledged writes', () => {
   });
 });
 
-const REPLICATED = [slotmeshVariant, { name: redisServer.name, kind: redisServer, args: [] }];
+const REPLICATED = [slotmeshNode, redisServer];
 
 describeWithRedis('trials', () => {
-  it.each(REPLICATED)('a paused primary of $name', async (variant) => {
-    await withCluster(variant, async (cluster) => {
+  it.each(REPLICATED)('a paused primary of $name', async (kind) => {
+    await withCluster(kind, async (cluster) => {
       const before = await cluster.primaryOf(cluster.shards[0]);
       const result = await pausePrimary(cluster, { connections: 4, writesPerConnection: 5 });
       expect(await cluster.primaryOf(cluster.shards[0])).not.toBe(before);
       expect(result.queued).toBe(20);
       expect(result.acknowledged + result.refused).toBe(20);
-      if (variant.kind === redisServer) expect(result.acknowledged).toBeGreaterThan(0);
-      expect(variant.kind === redisServer ? 0 : result.acknowledged).toBe(result.survived);
+      if (kind === redisServer) expect(result.acknowledged).toBeGreaterThan(0);
+      expect(kind === redisServer ? 0 : result.acknowledged).toBe(result.survived);
     });
   });
 
-  it.each(REPLICATED)('a primary of $name that is cut off', async (variant) => {
-    await withCluster(variant, async (cluster) => {
+  it.each(REPLICATED)('a primary of $name that is cut off', async (kind) => {
+    await withCluster(kind, async (cluster) => {
       const result = await cutPrimary(cluster, { leadMs: 300 });
       expect(result.acknowledgedByIsolated).toBeGreaterThan(0);
       expect(result.survived).toBeLessThanOrEqual(result.acknowledgedByIsolated);
       expect(result.takenOverMs).toBeGreaterThan(0);
       expect(result.isolatedTimeouts).toBeGreaterThan(0);
-      if (variant.kind === redisServer) return;
+      if (kind === redisServer) return;
       expect(result.isolatedTimeouts).toBeLessThanOrEqual(1);
       expect(result.overlapMs).toBe(0);
     });
   });
 
-  it.each(REPLICATED)('a primary of $name that is killed', async (variant) => {
-    await withCluster(variant, async (cluster) => {
+  it.each(REPLICATED)('a primary of $name that is killed', async (kind) => {
+    await withCluster(kind, async (cluster) => {
       const ms = await killPrimary(cluster, { leadMs: 0, shard: 2 });
       // Nobody doubts it before it has been silent for half a node timeout at least.
       expect(ms).toBeGreaterThan(500);

@@ -86,7 +86,7 @@ describeWithRedis('functions', () => {
 
   it('that run for long leave the server alive, and can be killed', async () => {
     const server = await servers.start(ours, '--busy-reply-threshold', '50');
-    const client = await TestClient.connect(server.port);
+    const client = await TestClient.open(server.port);
     const script = client.text('EVAL', 'while true do end', '0');
     await eventually('the server is busy', async () => {
       expect(await errorOf(server, 'GET', 'a')).toContain('BUSY Redis is busy running a script');

@@ -34,7 +34,7 @@ async function start(...lines: string[]): Promise<{ node: Node; client: TestClie
   loadConfigText(config, text.join('\n'));
   const node = await Node.start({ config, writeLog: () => undefined });
   nodes.push(node);
-  return { node, client: await TestClient.connect(port) };
+  return { node, client: await TestClient.open(port) };
 }
 
 it.each(['disabled', 'on-empty-db'])(

@@ -1,67 +1,45 @@
 // Commands that change collections of all types.
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
-import { LOAD_PAUSE_MS } from '../../../../scripts/testing/servers/plain-servers.ts';
+import { BatchLoad } from '../../../../scripts/testing/servers/plain-servers.ts';
 import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
 type Command = (string | number)[];
 
 /** Changes collections until it is stopped. They grow and shrink, and some are created and deleted all the time. */
-export class CollectionLoad {
-  readonly #connection: RespConnection;
-  #stopping = false;
-  #writes = 0;
-  #seed = 1;
-  readonly #keys = new Set<string>();
-  readonly #running: Promise<void>;
-
-  private constructor(connection: RespConnection) {
-    this.#connection = connection;
-    this.#running = this.#run();
-    this.#running.catch(() => undefined); // `stop` tells it
-  }
-
+export class CollectionLoad extends BatchLoad {
+  /** The keys that are there after `stop` do not expire. */
   static async start(server: ServerProcess): Promise<CollectionLoad> {
     await server.call('XGROUP', 'CREATE', 'load:x:read', 'group', '$', 'MKSTREAM');
-    return new CollectionLoad(await RespConnection.open(server.port));
+    const connection = await RespConnection.open(server.port);
+    const changes = new Changes();
+    const keys = new Set<string>();
+    const send = async (): Promise<unknown[]> => {
+      const commands = changes.next();
+      for (const word of commands.flat().map(String)) if (word.startsWith('load:')) keys.add(word);
+      const replies = await connection.callAll(commands);
+      for (const reply of replies) {
+        if (reply instanceof Error && reply.message !== 'ERR no such key') throw reply;
+      }
+      return replies;
+    };
+    return new CollectionLoad(send, async () => {
+      // KEYS would leave out keys that have just expired. They count in a digest until a command such as PERSIST deletes them.
+      await connection.callAll([...keys].map((key) => ['PERSIST', key]));
+      connection.close();
+    });
   }
+}
 
-  /** Answered so far. */
-  get writes(): number {
-    return this.#writes;
-  }
-
-  /** Resolves when the last write has been answered. What is there then does not expire. */
-  async stop(): Promise<void> {
-    this.#stopping = true;
-    await this.#running;
-    // KEYS would leave out keys that have just expired. They count in a digest until a command such as PERSIST deletes them.
-    await this.#connection.callAll([...this.#keys].map((key) => ['PERSIST', key]));
-    this.#connection.close();
-  }
+class Changes {
+  #seed = 1;
 
   #below(limit: number): number {
     this.#seed = (Math.imul(this.#seed, 1_103_515_245) + 12_345) & 0x7fff_ffff;
     return (this.#seed >>> 8) % limit;
   }
 
-  async #run(): Promise<void> {
-    while (!this.#stopping) {
-      const commands = this.#commands();
-      for (const word of commands.flat().map(String)) {
-        if (word.startsWith('load:')) this.#keys.add(word);
-      }
-      const replies = await this.#connection.callAll(commands);
-      for (const reply of replies) {
-        if (reply instanceof Error && reply.message !== 'ERR no such key') throw reply;
-      }
-      this.#writes += replies.length;
-      await delay(LOAD_PAUSE_MS);
-    }
-  }
-
-  #commands(): Command[] {
+  next(): Command[] {
     const [n, i] = [this.#below(1_000_000), this.#below(1000)];
     // Few elements in the first keys, and thousands in the last.
     const key = this.#below(8);

@@ -1,22 +1,15 @@
 // The built program, started as a user would, in a folder of its own.
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
+import { WatchedProcess } from '../../../../scripts/testing/watched-process.ts';
 
 export const PROGRAM: string = fileURLToPath(new URL('../../bin/slotmesh-node', import.meta.url));
-
-export interface NodeExit {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
@@ -37,39 +30,18 @@ export interface StartOptions {
 }
 
 /** A node process: starting, running, or ended. */
-export class NodeProcess {
+export class NodeProcess extends WatchedProcess {
   readonly port: number;
   readonly dir: string;
-  readonly child: ChildProcess;
-  readonly exit: Promise<NodeExit>;
-  #stdout = '';
-  #stderr = '';
-  #wake: () => void = () => undefined;
+  readonly exit = this.ended.finally(() => running.delete(this.child));
 
   private constructor(port: number, dir: string, args: readonly string[], options: StartOptions) {
+    const { nodeArgs = [], launcher = [], input = '' } = options;
+    super([...launcher, process.execPath, ...nodeArgs, PROGRAM, ...args], { cwd: dir });
     this.port = port;
     this.dir = dir;
-    const { nodeArgs = [], launcher = [], input } = options;
-    const [program, ...rest] = [...launcher, process.execPath, ...nodeArgs, PROGRAM, ...args];
-    this.child = spawn(program, rest, {
-      cwd: dir,
-      stdio: ['pipe', 'pipe', 'pipe'],
-    });
     running.add(this.child);
-    this.child.stdin?.on('error', () => undefined);
-    this.child.stdin?.end(input ?? '');
-    this.child.stdout?.setEncoding('utf8').on('data', (text) => {
-      this.#stdout += text;
-      this.#wake();
-    });
-    this.child.stderr?.setEncoding('utf8').on('data', (text) => {
-      this.#stderr += text;
-    });
-    this.exit = once(this.child, 'close').then(([code, signal]) => {
-      running.delete(this.child);
-      this.#wake();
-      return { code, signal, stdout: this.#stdout, stderr: this.#stderr };
-    });
+    this.child.stdin?.on('error', () => undefined).end(input);
   }
 
   /** Runs the program with just these arguments. */
@@ -100,27 +72,16 @@ export class NodeProcess {
 
   /** Standard output so far. A line can arrive later than the reply that followed it: see `logged`. */
   get log(): string {
-    return this.#stdout;
+    return this.stdout;
   }
 
   /** Resolves when the log has this text; rejects when the process ends without it. */
-  async logged(text: string): Promise<void> {
-    while (!this.#stdout.includes(text)) {
-      if (!running.has(this.child)) throw new Error(`it ended:\n${this.#stdout}${this.#stderr}`);
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
+  logged(text: string): Promise<void> {
+    return this.printed(text);
   }
 
   client(): Promise<TestClient> {
-    return TestClient.connect(this.port);
-  }
-
-  /** Ends it and waits; the folder stays. */
-  async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<NodeExit> {
-    if (running.has(this.child)) this.child.kill(signal);
-    return this.exit;
+    return TestClient.open(this.port);
   }
 
   /** Ends it and removes its folder. */

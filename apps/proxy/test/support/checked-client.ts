@@ -35,7 +35,7 @@ export class CheckedClient {
   }
 
   static async start(port: number, id: number): Promise<CheckedClient> {
-    return new CheckedClient(await RawClient.connect(port), id);
+    return new CheckedClient(await RawClient.open(port), id);
   }
 
   /** Waits for the last replies. */

@@ -43,7 +43,7 @@ export function useProxiedCluster(
       return proxy;
     },
     async connect() {
-      const client = await RawClient.connect(proxy.port);
+      const client = await RawClient.open(proxy.port);
       clients.push(client);
       return client;
     },

@@ -13,9 +13,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Redis } from 'ioredis';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
 import { type OpenOptions, open } from '../../src/index.ts';
-import { ask } from '../support/ask.ts';
 import { openApart } from '../support/open-apart.ts';
 
 const directory = temporaryDirectory('slotmesh-open-');

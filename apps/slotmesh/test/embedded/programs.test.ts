@@ -4,9 +4,9 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
 import { runTool } from '../../../../scripts/testing/real-redis.ts';
-import { ask } from '../support/ask.ts';
 import { endAll, Program } from '../support/program.ts';
 
 const app = fileURLToPath(new URL('../..', import.meta.url));

@@ -5,9 +5,9 @@ import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
 import { CommandError, type Database, type OpenOptions, open } from '../../src/index.ts';
-import { ask } from '../support/ask.ts';
 import { openApart } from '../support/open-apart.ts';
 
 const directory = temporaryDirectory('slotmesh-shared-');

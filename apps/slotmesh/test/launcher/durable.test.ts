@@ -1,8 +1,8 @@
 // A local cluster with durable writes, and the tool that switches them.
 
 import { afterAll, afterEach, expect, it } from 'vitest';
+import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
-import { ask } from '../support/ask.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { endAll, Program } from '../support/program.ts';
 

@@ -6,6 +6,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { clientLibraries } from '../../../../scripts/testing/clients/cluster-clients.ts';
+import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
 import {
   BUS_PORT_OFFSET,
   freePort,
@@ -17,7 +18,6 @@ import {
   fields,
 } from '../../../../scripts/testing/servers/cluster-view.ts';
 import { isFree } from '../../src/ports.ts';
-import { ask } from '../support/ask.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { endAll, isAlive, Program } from '../support/program.ts';
 

@@ -1,13 +1,13 @@
 // The proxy in front of a local cluster.
 
 import { afterAll, afterEach, expect, it } from 'vitest';
+import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
 import {
   freeClusterPort,
   freePort,
   temporaryDirectory,
 } from '../../../../scripts/testing/ports.ts';
 import { isFree } from '../../src/ports.ts';
-import { ask } from '../support/ask.ts';
 import { occupy } from '../support/occupy.ts';
 import { endAll, isAlive, Program, processIds } from '../support/program.ts';
 

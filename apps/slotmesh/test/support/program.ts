@@ -1,80 +1,29 @@
 // The program `slotmesh` as a process.
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { WatchedProcess } from '../../../../scripts/testing/watched-process.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/slotmesh', import.meta.url));
 
-/** How a process ended, and what it has printed. */
-export interface Ended {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+const started: Program[] = [];
 
-const running = new Set<Program>();
-
-/** A process that is running or has ended. */
-export class Program {
-  readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
-  stdout = '';
-  stderr = '';
-  #wake: () => void = () => undefined;
-
+export class Program extends WatchedProcess {
   /** Starts `slotmesh` in a folder: that of the checkout, unless `bin` names another. */
   constructor(place: string | { directory: string; bin: string }, ...args: readonly string[]) {
     const { directory, bin } = typeof place === 'string' ? { directory: place, bin: BIN } : place;
-    this.child = spawn(process.execPath, [bin, ...args], {
+    const env = { ...process.env, INIT_CWD: directory };
+    super([process.execPath, bin, ...args], {
       cwd: directory,
-      env: { ...process.env, INIT_CWD: directory },
+      env,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    running.add(this);
-    for (const name of ['stdout', 'stderr'] as const) {
-      this.child[name]?.setEncoding('utf8').on('data', (text: string) => {
-        this[name] += text;
-        this.#wake();
-      });
-    }
-    this.ended = once(this.child, 'close').then(([code, signal]) => {
-      running.delete(this);
-      this.#wake();
-      return { code, signal, stdout: this.stdout, stderr: this.stderr };
-    });
-  }
-
-  /** Resolves when standard output has the text. Rejects if the process ends without it. */
-  printed(text: string): Promise<void> {
-    return this.#until(() => this.stdout.includes(text));
-  }
-
-  /** The same for standard error. */
-  complained(text: string): Promise<void> {
-    return this.#until(() => this.stderr.includes(text));
-  }
-
-  async #until(isThere: () => boolean): Promise<void> {
-    while (!isThere()) {
-      if (!running.has(this)) throw new Error(`it ended:\n${this.stdout}${this.stderr}`);
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-  }
-
-  /** Ends the process by a signal. */
-  async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<Ended> {
-    if (running.has(this)) this.child.kill(signal);
-    return this.ended;
+    started.push(this);
   }
 }
 
 /** Ends what a test has left running. */
 export async function endAll(): Promise<void> {
-  await Promise.all([...running].map((program) => program.end()));
+  await Promise.all(started.splice(0).map((program) => program.end()));
 }
 
 /** The numbers of the nodes' processes and the proxy's, from the table that `slotmesh cluster` prints. */

@@ -1,7 +1,6 @@
 // Databases as RDB files and back: in slices while commands go on, with whatever is wrong, and with a real server.
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import {
@@ -12,9 +11,9 @@ import {
   ValueKind,
 } from '@slotmesh/keyspace';
 import { RdbError, RdbWriter } from '@slotmesh/rdb';
-import { encodeCommand } from '@slotmesh/resp';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import {
   describeWithRedis,
   runRedisCli,
@@ -454,8 +453,8 @@ describeWithRedis('with redis-server', () => {
       (await runRedisCli(['-p', String(server.port), ...command])).stdout.trim();
     expect(client.run('DEBUG', 'DIGEST')).toBe(`+${await ask('DEBUG', 'DIGEST')}\r\n`);
 
-    await sent(server.port, ['SET', 'added', '12345678901']);
-    await sent(server.port, ['SAVE']);
+    await RespConnection.with(server.port, (client) => client.call('SET', 'added', '12345678901'));
+    await RespConnection.with(server.port, (client) => client.call('SAVE'));
     const into = new TestNode({ debug: 'yes' });
     into.nowMs = Date.now();
     load(into.keyspace, Uint8Array.from(readFileSync(join(folder.path, 'dump.rdb'))));
@@ -467,18 +466,6 @@ describeWithRedis('with redis-server', () => {
     await folder.remove();
   });
 });
-
-function sent(port: number, command: readonly string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const socket = connect(port, '127.0.0.1', () => socket.write(encodeCommand([...command])));
-    socket.once('error', reject);
-    socket.once('data', (reply) => {
-      socket.destroy();
-      if (reply[0] === 0x2d) reject(new Error(String(reply)));
-      else resolve(String(reply));
-    });
-  });
-}
 
 function thrown(act: () => unknown): unknown {
   try {

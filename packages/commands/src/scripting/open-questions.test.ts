@@ -1,11 +1,11 @@
 // What Lua leaves open and scripts rely on all the same, held against the real servers.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
-  type RedisServer,
   startRedis,
+  useServer,
 } from '../../../../scripts/testing/real-redis.ts';
 import { compareWithRedis } from '../../test/support/compare-with-redis.ts';
 
@@ -60,11 +60,7 @@ const NUMBERS = `
 );
 
 function compareWith(command: string | undefined, hashesOtherwise = false): void {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startRedis({ command });
-  });
-  afterAll(() => server.stop());
+  const server = useServer(() => startRedis({ command }));
 
   test('the border of a table with holes', async () => {
     // Valkey has its own hash function for strings, so its names take other places in a table.

@@ -1,11 +1,11 @@
 // Scripts, held against Valkey 9.1.
 
 import { createHash } from 'node:crypto';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../../scripts/testing/real-redis.ts';
 import { grownCommands } from '../../test/support/corpus.ts';
 import { SCRIPT_COMMANDS, STATES } from '../../test/support/script-commands.ts';
@@ -30,11 +30,7 @@ function isStable(command: TestCommand): boolean {
 }
 
 describeWithReference('scripts answer as on Valkey', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   for (const protocol of [2, 3]) {
     const first: TestCommand[] = [['HELLO', String(protocol)], ['FLUSHALL']];

@@ -1,14 +1,14 @@
 // Scenes with several clients: each is played here and on a real server.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithNewerServers,
   type NewerServer,
 } from '../../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
-  type RedisServer,
   startRedis,
+  useServer,
 } from '../../../../scripts/testing/real-redis.ts';
 import { parseScene } from '../../../../scripts/testing/scenes/language.ts';
 import { explain, playScene } from '../../../../scripts/testing/scenes/play.ts';
@@ -23,11 +23,7 @@ export function describeScenes(
   newer?: NewerServer,
 ): void {
   const play = (): void => {
-    let server: RedisServer;
-    beforeAll(async () => {
-      server = await startRedis({ command: newer?.command });
-    });
-    afterAll(() => server.stop());
+    const server = useServer(() => startRedis({ command: newer?.command }));
 
     for (const [title, text] of Object.entries(scenes)) {
       test(title, async () => {

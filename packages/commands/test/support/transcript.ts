@@ -53,22 +53,35 @@ export function ourReplies(node: TestNode, commands: readonly TestCommand[]): st
   return cut(transcript, commands.length);
 }
 
-export function realReplies(port: number, commands: readonly TestCommand[]): Promise<string[]> {
+export async function realReplies(
+  port: number,
+  commands: readonly TestCommand[],
+): Promise<string[]> {
+  const last = mark(commands.length - 1);
+  return cut(await transcriptOf(port, withMarks(commands), last), commands.length);
+}
+
+/** All that a server sends until it closes the connection, or until the text `last`. */
+function transcriptOf(
+  port: number,
+  commands: readonly TestCommand[],
+  last?: string,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, '127.0.0.1');
     const chunks: string[] = [];
     let seen = '';
-    const last = mark(commands.length - 1);
     socket.setEncoding('latin1');
     socket.setTimeout(20_000, () => socket.destroy(new Error('no answer from redis-server')));
     socket.on('data', (chunk: string) => {
       chunks.push(chunk);
+      if (last === undefined) return;
       seen = (seen + chunk).slice(-2 * last.length - chunk.length);
       if (seen.includes(last)) socket.destroy();
     });
     socket.once('error', reject);
-    socket.once('close', () => resolve(cut(chunks.join(''), commands.length)));
-    for (const command of withMarks(commands)) socket.write(encodeCommand(command));
+    socket.once('close', () => resolve(chunks.join('')));
+    for (const command of commands) socket.write(encodeCommand(command));
   });
 }
 
@@ -79,16 +92,7 @@ export function ourSession(node: TestNode, commands: readonly TestCommand[]): st
 }
 
 export function realSession(port: number, commands: readonly TestCommand[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const socket = connect(port, '127.0.0.1');
-    const chunks: string[] = [];
-    socket.setEncoding('latin1');
-    socket.setTimeout(20_000, () => socket.destroy(new Error('no answer from redis-server')));
-    socket.on('data', (chunk: string) => chunks.push(chunk));
-    socket.once('error', reject);
-    socket.once('close', () => resolve(chunks.join('')));
-    for (const command of [...commands, ['QUIT']]) socket.write(encodeCommand(command));
-  });
+  return transcriptOf(port, [...commands, ['QUIT']]);
 }
 
 /** Splits a line of words; `''` stands for an empty word. */

@@ -1,11 +1,11 @@
 // DUMP, RESTORE and RESTORE-ASKING against redis-server, and what they do here alone.
 
 import { Crc64, dumpPayload, parseDumpPayload } from '@slotmesh/rdb';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   describeWithRedis,
-  type RedisServer,
   startRedis,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
 import {
@@ -135,11 +135,7 @@ const COMMANDS: readonly TestCommand[] = [
 ];
 
 describeWithRedis('replies of DUMP and RESTORE equal those of redis-server', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startRedis();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startRedis);
 
   for (const protocol of ['2', '3']) {
     test(`RESP${protocol}`, async () => {

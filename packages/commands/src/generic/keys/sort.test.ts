@@ -1,11 +1,11 @@
 // SORT and SORT_RO against Valkey.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { testCluster } from '../../../test/support/cluster-node.ts';
 import { lines, numbersFrom } from '../../../test/support/corpus.ts';
@@ -144,11 +144,7 @@ function manyNumbers(): TestCommand[] {
 }
 
 describeWithReference('SORT against Valkey', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   const sameReplies = async (commands: readonly TestCommand[]): Promise<void> => {
     const all = [['FLUSHALL'], ...commands];

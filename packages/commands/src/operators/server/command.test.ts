@@ -1,15 +1,15 @@
 // COMMAND INFO and COMMAND DOCS against the real server: the facts must be equal, the words of the docs are our own.
 
-import { connect } from 'node:net';
-import { encodeCommand, Push, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Push, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import { expect, test } from 'vitest';
+import { askInResp3 } from '../../../../../scripts/testing/clients/test-client.ts';
 import { describeWithNewerServers } from '../../../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
   describeWithReference,
-  type RedisServer,
   startRedis,
   startReference,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
 import { ourReplies, realReplies, type TestCommand } from '../../../test/support/transcript.ts';
@@ -88,29 +88,10 @@ function decoded(bytes: Uint8Array): Reply[] {
 }
 
 describeWithRedis('the command table', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startRedis();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startRedis);
 
-  function theirs(command: TestCommand): Promise<Reply> {
-    return new Promise((resolve, reject) => {
-      const socket = connect(server.port, '127.0.0.1');
-      const decoder = new ReplyDecoder();
-      let seen = 0;
-      socket.on('data', (chunk) => {
-        decoder.push(chunk);
-        for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) {
-          if (++seen < 2) continue;
-          socket.destroy();
-          resolve(reply);
-        }
-      });
-      socket.once('error', reject);
-      socket.write(encodeCommand(['HELLO', '3']));
-      socket.write(encodeCommand(command));
-    });
+  async function theirs(command: TestCommand): Promise<Reply> {
+    return (await askInResp3(server.port, [command]))[0];
   }
 
   function ours(command: TestCommand): Reply {

@@ -1,10 +1,10 @@
 // Functions, held against Valkey 9.1. Libraries have one function where the order of several would show.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { lines } from '../../../test/support/corpus.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
@@ -179,11 +179,7 @@ const CALLS: readonly TestCommand[] = [
 ];
 
 describeWithReference('FUNCTION', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   test.each([2, 3])('answers as Valkey without libraries does, RESP%i', async (protocol) => {
     const commands: TestCommand[] = [

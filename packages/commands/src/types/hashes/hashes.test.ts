@@ -1,10 +1,10 @@
 // Commands on hashes against Valkey, what replicas get, and scans of large hashes.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from '../../../test/support/compare-with-redis.ts';
 import { FRACTIONS, lines, NUMBERS } from '../../../test/support/corpus.ts';
@@ -143,11 +143,7 @@ const POOLS: Readonly<Record<string, readonly string[]>> = {
 };
 
 describeWithReference('commands on hashes answer as those of Valkey', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   for (const protocol of [2, 3] as const) {
     test(`RESP${protocol}`, async () => {

@@ -1,10 +1,10 @@
 // Commands on sets against Valkey, what replicas and subscribers get, and scans of large sets.
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from '../../../test/support/compare-with-redis.ts';
 import { lines, NUMBERS } from '../../../test/support/corpus.ts';
@@ -171,11 +171,7 @@ const POOLS: Readonly<Record<string, readonly string[]>> = {
 };
 
 describeWithReference('commands on sets answer as those of Valkey', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   for (const protocol of [2, 3] as const) {
     test(`RESP${protocol}`, async () => {

@@ -2,12 +2,13 @@
 
 import { BufferCell } from '@slotmesh/collections';
 import { copyBytes } from '@slotmesh/keyspace';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { describeWithNewerServers, REDIS_8 } from '../../../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
   type RedisServer,
   startRedis,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { lines } from '../../../test/support/corpus.ts';
 import { applyOnRealReplica } from '../../../test/support/real-replica.ts';
@@ -160,11 +161,7 @@ function withRealServer(command?: string): void {
   const isRedis8 = command === REDIS_8.command;
   const histories = isRedis8 ? HISTORIES.map(withoutGivenCounters) : HISTORIES;
   const comparable = (state: string[]): string[] => (isRedis8 ? state : state.map(withoutLag));
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startRedis({ command, args: ARGS });
-  });
-  afterAll(() => server.stop());
+  const server = useServer(() => startRedis({ command, args: ARGS }));
 
   test('as our replica it has what we have', async () => {
     const primaries = histories.map(primaryAfter);

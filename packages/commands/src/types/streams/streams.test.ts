@@ -1,11 +1,11 @@
 // Commands on streams against the real Valkey, in both protocols.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithNewerServers,
   VALKEY_9,
 } from '../../../../../scripts/testing/newer-servers.ts';
-import { type RedisServer, startRedis } from '../../../../../scripts/testing/real-redis.ts';
+import { startRedis, useServer } from '../../../../../scripts/testing/real-redis.ts';
 import { lines } from '../../../test/support/corpus.ts';
 import {
   grownStreamCommands,
@@ -30,11 +30,7 @@ const comparable = (reply: string): string => withoutLag(timeless(reply));
 describeWithNewerServers(
   'replies of stream commands',
   ({ command }) => {
-    let server: RedisServer;
-    beforeAll(async () => {
-      server = await startRedis({ command });
-    });
-    afterAll(() => server.stop());
+    const server = useServer(() => startRedis({ command }));
 
     interface Limits {
       readonly bytes: number;

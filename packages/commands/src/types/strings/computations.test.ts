@@ -1,10 +1,10 @@
 // The string commands that compute something, with random arguments against Valkey.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { numbersFrom } from '../../../test/support/corpus.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
@@ -23,11 +23,7 @@ const digits = (length: number) =>
   textOf(length, oneOf(['0123456789', '0123456789', '0', '9', '00001']));
 
 describeWithReference('string commands', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   async function compare(rounds: number, round: () => TestCommand[]): Promise<void> {
     const all: TestCommand[] = [['FLUSHALL'], ...Array.from({ length: rounds }, round).flat()];

@@ -1,10 +1,10 @@
 // HyperLogLogs against Valkey: every reply, and the strings byte by byte.
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   describeWithReference,
-  type RedisServer,
   startReference,
+  useServer,
 } from '../../../../../../scripts/testing/real-redis.ts';
 import { lines, numbersFrom } from '../../../../test/support/corpus.ts';
 import { TestNode } from '../../../../test/support/test-node.ts';
@@ -81,11 +81,7 @@ const LINES = `
 `;
 
 describeWithReference('HyperLogLogs', () => {
-  let server: RedisServer;
-  beforeAll(async () => {
-    server = await startReference();
-  });
-  afterAll(() => server.stop());
+  const server = useServer(startReference);
 
   async function compare(commands: readonly TestCommand[]): Promise<string> {
     const all: TestCommand[] = [['FLUSHALL'], ...commands];

@@ -1,0 +1,61 @@
+// The CPU time and memory of other processes, from /proc.
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+
+type Processes = readonly { readonly pid: number }[];
+
+/** Unit of the times in /proc/<pid>/stat: USER_HZ, which is 100 on every Linux that Node.js runs on. */
+const TICKS_PER_SECOND = 100;
+
+/** User and system time of all threads of a process, seconds; NaN where the system does not tell. */
+export function cpuSeconds(pid: number): number {
+  if (process.platform !== 'linux') return Number.NaN;
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  // The second field is the program's name in parentheses and may hold anything.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+}
+
+/**
+ * Time that the threads of a process have run, microseconds. Finer than `cpuSeconds`, for slices of some milliseconds;
+ * NaN where the system does not tell.
+ */
+export function cpuMicroseconds(pid: number): number {
+  if (process.platform !== 'linux') return Number.NaN;
+  const threads = readdirSync(`/proc/${pid}/task`).map(Number);
+  let sum = 0;
+  for (const thread of threads) {
+    try {
+      sum += threadMicroseconds(pid, thread);
+    } catch (error) {
+      // A thread can end after it was listed.
+      if (existsSync(`/proc/${pid}/task/${thread}`)) throw error;
+    }
+  }
+  return sum;
+}
+
+/** The same for one thread. The main thread has the number of its process. */
+export function threadMicroseconds(pid: number, thread: number): number {
+  if (process.platform !== 'linux') return Number.NaN;
+  const text = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1');
+  return Number(text.split(' ')[0]) / 1000;
+}
+
+/** Resident memory of a process, bytes; NaN where the system does not tell. */
+export function residentBytes(pid: number): number {
+  if (process.platform !== 'linux') return Number.NaN;
+  const status = readFileSync(`/proc/${pid}/status`, 'latin1');
+  return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]) * 1024;
+}
+
+export function sumOver(processes: Processes, cost: (pid: number) => number): number {
+  return processes.reduce((total, { pid }) => total + cost(pid), 0);
+}
+
+/** The CPU time that all threads of the processes take during `work`. */
+export async function cpuUsOf(processes: Processes, work: () => Promise<unknown>): Promise<number> {
+  const before = sumOver(processes, cpuMicroseconds);
+  await work();
+  return sumOver(processes, cpuMicroseconds) - before;
+}
