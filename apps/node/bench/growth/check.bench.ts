@@ -8,7 +8,7 @@
 
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type TableRow, table } from '../../../../scripts/bench-kit.ts';
+import { type BenchOptions, type TableRow, table } from '../../../../scripts/bench-kit.ts';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { CLIENT_SHAPES, type ClientShape } from './client-shapes.ts';
@@ -17,7 +17,7 @@ import { DATA_SHAPES } from './data-shapes.ts';
 import { playData } from './data-steps.ts';
 import { HEAP_MB } from './program.ts';
 import { Scene, type SceneOptions } from './scene.ts';
-import { type Cost, cpuMsAllowed, findFaults, growth, SIZE_FACTOR } from './verdict.ts';
+import { type Cost, cpuMsAllowed, findFaults, growth, longestMs, SIZE_FACTOR } from './verdict.ts';
 
 const ITEMS = 1_000_000;
 const QUICK_ITEMS = 2000;
@@ -35,8 +35,7 @@ const SHAPES: readonly (ClientShape & { readonly isOwn?: boolean })[] = [
 
 type Costs = ReadonlyMap<string, Cost>;
 
-export async function run(options: { quick: boolean; only?: readonly string[] }): Promise<void> {
-  const { quick, only = [] } = options;
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const { GROWTH_ITEMS, GROWTH_CHECKOUT, GROWTH_PEER } = process.env;
   const items = Number(GROWTH_ITEMS ?? (quick ? QUICK_ITEMS : ITEMS));
   const checkout = GROWTH_CHECKOUT ?? fileURLToPath(new URL('../../../..', import.meta.url));
@@ -119,7 +118,7 @@ function cells(small?: Cost, large?: Cost, peer?: Cost): TableRow {
       ? growth(of(small), of(large)).toFixed(2)
       : '';
   const cpu = ({ cpuMs }: Cost): number => cpuMs;
-  const pause = ({ pauseMs }: Cost): number => pauseMs;
+  const pause = ({ pauses }: Cost): number => longestMs(pauses);
   const peak = ({ peakBytes }: Cost): number => peakBytes / 1e6;
   return {
     ...{ 'CPU ms': shown(large, cpu), 'CPU growth': grown(cpu), 'Valkey CPU': shown(peer, cpu) },

@@ -12,7 +12,7 @@ import {
 } from '../../../../scripts/testing/ports.ts';
 import { Client, RefusedError } from './client.ts';
 import { Program, type ProgramKind } from './program.ts';
-import type { Cost } from './verdict.ts';
+import type { Cost, Pause } from './verdict.ts';
 
 const POLL_MS = 20;
 const WATCH_MS = 100;
@@ -83,8 +83,11 @@ export class Scene {
 
   /** Measures a step. After an error reply the scene continues. `isBackground`: it must not pause the nodes. */
   async step(name: string, work: () => Promise<unknown>, isBackground = false): Promise<void> {
-    await this.#takePauseMs();
-    for (const program of this.#programs) program.resetPeak();
+    await this.#takePauses();
+    for (const program of this.#programs) {
+      program.resetPeak();
+      program.stepsBegun++;
+    }
     const ended = this.#programs.filter(({ isRunning }) => !isRunning);
     const [beforeMs, startMs] = [this.#read(), performance.now()];
     const limitMs = this.#options.cpuMsMax(name);
@@ -99,8 +102,8 @@ export class Scene {
       const cpuMs = this.#read() - beforeMs;
       const used = this.#programs.filter((one) => !ended.includes(one));
       const peakBytes = Math.max(0, ...used.map((one) => one.peakBytes - one.idleBytes));
-      const pauseMs = await this.#takePauseMs();
-      this.costs.set(name, { cpuMs, peakBytes, pauseMs, isBackground, failure: null });
+      const pauses = await this.#takePauses();
+      this.costs.set(name, { cpuMs, peakBytes, pauses, isBackground, failure: null });
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       this.costs.set(name, failed(error.message));
@@ -228,8 +231,13 @@ export class Scene {
     return this.#programs.reduce((sum, { cpuMs }) => sum + cpuMs, 0);
   }
 
-  async #takePauseMs(): Promise<number> {
-    return Math.max(...(await Promise.all(this.#programs.map((one) => one.takePauseMs()))));
+  #takePauses(): Promise<Pause[]> {
+    return Promise.all(
+      this.#programs.map(async (one) => ({
+        ms: await one.takePauseMs(),
+        stepsBegun: one.stepsBegun,
+      })),
+    );
   }
 }
 
@@ -238,5 +246,5 @@ type Launched = Pick<SceneNode, 'program' | 'client'>;
 
 /** An empty reason marks the step that is running. */
 function failed(failure: string): Cost {
-  return { cpuMs: 0, peakBytes: 0, pauseMs: 0, isBackground: false, failure };
+  return { cpuMs: 0, peakBytes: 0, pauses: [], isBackground: false, failure };
 }

@@ -44,18 +44,32 @@ describe('a template', () => {
 });
 
 describe('the verdict', () => {
-  const small = { cpuMs: 100, pauseMs: 5, peakBytes: 1e7, isBackground: true, failure: null };
-  const large = { ...small, cpuMs: 2000, pauseMs: 25, peakBytes: 2e8 };
+  const pause = (ms: number, stepsBegun = 2) => ({ ms, stepsBegun });
+  const small = {
+    cpuMs: 100,
+    pauses: [pause(5)],
+    peakBytes: 1e7,
+    isBackground: true,
+    failure: null,
+  };
+  const large = { ...small, cpuMs: 2000, pauses: [pause(25)], peakBytes: 2e8 };
 
   it('accepts twice the cost per item, and a command that takes long', () => {
     expect(findFaults(small, large)).toEqual([]);
-    expect(findFaults(small, { ...large, pauseMs: 900, isBackground: false })).toEqual([]);
+    expect(findFaults(small, { ...large, pauses: [pause(900)], isBackground: false })).toEqual([]);
+  });
+
+  it('allows a new process 50 ms, in the step that starts it and in the next one', () => {
+    expect(findFaults(small, { ...large, pauses: [pause(50, 0), pause(50, 1)] })).toEqual([]);
   });
 
   it.each([
+    [{ pauses: [pause(51, 1)] }, 'a pause of 51 ms'],
+    // A new process does not excuse an older one in the same step.
+    [{ pauses: [pause(47, 1), pause(30)] }, 'a pause of 30 ms'],
     [{ cpuMs: 2200 }, '2.2 times the CPU time per item'],
     [{ peakBytes: 2.4e8 }, '2.4 times the memory per item'],
-    [{ pauseMs: 26 }, 'a pause of 26 ms'],
+    [{ pauses: [pause(26)] }, 'a pause of 26 ms'],
     [{ failure: 'it has ended' }, 'it has ended'],
   ])('finds %o', (change, fault) => {
     expect(findFaults(small, { ...large, ...change })).toEqual([fault]);
