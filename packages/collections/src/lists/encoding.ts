@@ -1,4 +1,4 @@
-// Hot path: whether OBJECT ENCODING calls a list a listpack or a quicklist; bench in bench/lists.bench.ts.
+// Hot path: whether OBJECT ENCODING calls a list a listpack or a quicklist; bench in apps/node/bench/all-commands.
 //
 // The name follows Valkey's rule, whatever form the list has here. A listpack becomes a quicklist when an addition would exceed
 // `list-max-listpack-size`. A quicklist becomes a listpack again when it has shrunk to half of that.

@@ -1,4 +1,4 @@
-// Hot path: elements of a list that lie one behind the other; bench in bench/lists.bench.ts.
+// Hot path: elements of a list that lie one behind the other; bench in apps/node/bench/all-commands.
 //
 // A small list is one listpack. A large one has leaves, which are blocks with elements in the encoding of listpacks. To insert
 // at the front of a listpack moves all its elements. A leaf may have free space on both sides of them:

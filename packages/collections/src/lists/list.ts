@@ -1,4 +1,4 @@
-// Hot path: lists; bench in bench/lists.bench.ts.
+// Hot path: lists; bench in apps/node/bench/all-commands.
 //
 // A small list is one listpack in the value of its key. A large list is a tree without keys, whose leaves hold up to 8 KiB of
 // elements (`list-max-listpack-size`). A larger element has a leaf of its own.

@@ -1,4 +1,4 @@
-// Hot path: reads the entries of one node (node-layout.ts) at a time; bench in apps/node/bench/streams.bench.ts.
+// Hot path: reads the entries of one node (node-layout.ts) at a time; bench in apps/node/bench/all-commands.
 
 import type { Blocks } from '../blocks.ts';
 import {

@@ -1,4 +1,4 @@
-// Hot path: changes the nodes of a stream (node-layout.ts); bench in apps/node/bench/streams.bench.ts.
+// Hot path: changes the nodes of a stream (node-layout.ts); bench in apps/node/bench/all-commands.
 
 import { sameBytes, writeBytes } from '@slotmesh/arena';
 import { BlockType } from '../block-layout.ts';

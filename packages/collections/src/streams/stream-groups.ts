@@ -1,4 +1,4 @@
-// Hot path: reads and changes the consumer groups of a stream, one group at a time; bench in apps/node/bench/streams.bench.ts.
+// Hot path: reads and changes the consumer groups of a stream, one group at a time; bench in apps/node/bench/all-commands.
 
 import type { Blocks } from '../blocks.ts';
 import { OrderedTree } from '../ordered/ordered-tree.ts';

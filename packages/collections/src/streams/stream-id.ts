@@ -1,4 +1,4 @@
-// Hot path: ids of stream entries; bench in apps/node/bench/streams.bench.ts.
+// Hot path: ids of stream entries; bench in apps/node/bench/all-commands.
 //
 // An id has 64 bits of time in milliseconds and 64 bits of sequence. It is stored as four signed words: the halves of both numbers, each
 // with its highest bit inverted. So ids are in order if their words are, which is how the keys of a `Tree` are compared.

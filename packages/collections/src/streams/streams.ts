@@ -1,4 +1,4 @@
-// Hot path: reads and changes streams, one at a time; bench in apps/node/bench/streams.bench.ts.
+// Hot path: reads and changes streams, one at a time; bench in apps/node/bench/all-commands.
 //
 // The entries are in the nodes of a tree (node-layout.ts), and the consumer groups in a second one (group-layout.ts). A record refers to
 // both and has all other facts (stream-layout.ts). So the value of the key is short, and changes in one place only.

@@ -1,4 +1,4 @@
-// Hot path: commands that add, read and change elements of one list; bench in bench/lists.bench.ts.
+// Hot path: commands that add, read and change elements of one list; bench in apps/node/bench/all-commands.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';

@@ -1,4 +1,4 @@
-// Hot path: moving an element from one end of a list to an end of the same or another list; bench in bench/lists.bench.ts.
+// Hot path: moving an element from one end of a list to an end of the same or another list; bench in apps/node/bench/all-commands.
 
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';

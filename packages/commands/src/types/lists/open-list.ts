@@ -1,4 +1,4 @@
-// Hot path: what all commands on lists do with keys; bench in bench/lists.bench.ts.
+// Hot path: what all commands on lists do with keys; bench in apps/node/bench/all-commands.
 
 import type { List } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';

@@ -1,4 +1,4 @@
-// Hot path: LPOP and RPOP, in all their forms; bench in bench/lists.bench.ts.
+// Hot path: LPOP and RPOP, in all their forms; bench in apps/node/bench/all-commands.
 //
 // A command that blocks runs again when one of its keys has changed. Replicas get LPOP or RPOP in its place.
 

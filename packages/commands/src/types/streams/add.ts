@@ -1,4 +1,4 @@
-// Hot path: XADD and XTRIM; bench in apps/node/bench/streams.bench.ts.
+// Hot path: XADD and XTRIM; bench in apps/node/bench/all-commands.
 
 import { type Int64, StreamId, type Streams } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';

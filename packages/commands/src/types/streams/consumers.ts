@@ -1,4 +1,4 @@
-// Hot path: the consumer in whose name a client reads or claims entries; bench in apps/node/bench/streams.bench.ts.
+// Hot path: the consumer in whose name a client reads or claims entries; bench in apps/node/bench/all-commands.
 
 import { type Int64, plus } from '@slotmesh/collections';
 import { type DataContext, KeyEventClass } from '../../data/context.ts';

@@ -1,4 +1,4 @@
-// Hot path: the fields that the entries of a node have in common, as replies have them; bench in apps/node/bench/streams.bench.ts.
+// Hot path: the fields that the entries of a node have in common, as replies have them; bench in apps/node/bench/all-commands.
 //
 // An entry is answered as `*2 id *4 field value field value`. What stands between the values is the same for most entries of a stream. It is
 // composed once, and then copied word by word.

@@ -1,4 +1,4 @@
-// Hot path: how commands find streams and groups; bench in apps/node/bench/streams.bench.ts.
+// Hot path: how commands find streams and groups; bench in apps/node/bench/all-commands.
 
 import type { Streams } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';

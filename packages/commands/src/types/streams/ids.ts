@@ -1,4 +1,4 @@
-// Hot path: ids of stream entries as clients write and read them; bench in apps/node/bench/streams.bench.ts.
+// Hot path: ids of stream entries as clients write and read them; bench in apps/node/bench/all-commands.
 
 import type { Int64, StreamId } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';

@@ -1,4 +1,4 @@
-// Hot path: an array whose length is known only at its end; bench in apps/node/bench/streams.bench.ts.
+// Hot path: an array whose length is known only at its end; bench in apps/node/bench/all-commands.
 //
 // The elements are written to a buffer of their own, and moved to the reply when the array is complete.
 

@@ -1,4 +1,4 @@
-// Hot path: XACK, XPENDING, XCLAIM and XAUTOCLAIM; bench in apps/node/bench/streams.bench.ts.
+// Hot path: XACK, XPENDING, XCLAIM and XAUTOCLAIM; bench in apps/node/bench/all-commands.
 
 import { type Int64, plus, StreamId, type Streams } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';

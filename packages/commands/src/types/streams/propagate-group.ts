@@ -1,4 +1,4 @@
-// Hot path where there are replicas: what they are told when a client reads or claims entries of a group; bench in apps/node/bench/streams.bench.ts.
+// Hot path where there are replicas: what they are told when a client reads or claims entries of a group; bench in apps/node/bench/all-commands.
 //
 // Such a command depends on the time and on the order of clients. So replicas get what has happened to each entry, as an XCLAIM that does
 // the same there. Every change of a group is sent, except the time at which a consumer has polled.

@@ -1,4 +1,4 @@
-// Hot path: XRANGE, XREVRANGE, XLEN, XDEL and XSETID; bench in apps/node/bench/streams.bench.ts.
+// Hot path: XRANGE, XREVRANGE, XLEN, XDEL and XSETID; bench in apps/node/bench/all-commands.
 
 import { type Int64, StreamId, treeCount } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';

@@ -1,4 +1,4 @@
-// Hot path: XREAD and XREADGROUP; bench in apps/node/bench/streams.bench.ts.
+// Hot path: XREAD and XREADGROUP; bench in apps/node/bench/all-commands.
 
 import { StreamId, type Streams } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';

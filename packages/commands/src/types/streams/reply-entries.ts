@@ -1,4 +1,4 @@
-// Hot path: answers with entries of the open stream; bench in apps/node/bench/streams.bench.ts.
+// Hot path: answers with entries of the open stream; bench in apps/node/bench/all-commands.
 
 import type { Int64, StreamId, Streams } from '@slotmesh/collections';
 import type { ReplyWriter } from '@slotmesh/resp';
