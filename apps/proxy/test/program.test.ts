@@ -5,17 +5,17 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
   freePort,
   runTool,
   temporaryDirectory,
 } from '../../../scripts/testing/real-redis.ts';
-import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { bin, portOf } from './support/program.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
 
 describeWithRedis('slotmesh-proxy', () => {
   const cluster = useProxiedCluster(redisServer);
@@ -27,13 +27,13 @@ describeWithRedis('slotmesh-proxy', () => {
     const child = spawn(process.execPath, [bin, file], { stdio: ['ignore', 'pipe', 'inherit'] });
     const exited = once(child, 'exit');
     try {
-      const client = await RawClient.connect(await portOf(child));
+      const client = await RawClient.open(await portOf(child));
       expect(await client.call('SET a 1')).toBe('+OK\r\n');
       client.socket.write('GET a\r\n'.repeat(100));
       expect(await client.next()).toBe('$1\r\n1\r\n');
       child.kill('SIGTERM');
       expect(await client.take(99)).toHaveLength(99);
-      await client.closed();
+      await client.closed;
       expect(await exited).toEqual([0, null]);
     } finally {
       child.kill('SIGKILL');
@@ -49,7 +49,7 @@ describeWithRedis('slotmesh-proxy', () => {
       const clients: RawClient[] = [];
       try {
         const port = await portOf(child);
-        while (clients.length < 1200) clients.push(await RawClient.connect(port));
+        while (clients.length < 1200) clients.push(await RawClient.open(port));
         await Promise.all(
           clients.slice(0, 200).map(async (client, id) => {
             for (let round = 0; round < 10; round++) {
@@ -74,7 +74,7 @@ describeWithRedis('slotmesh-proxy', () => {
     const child = spawn(process.execPath, [...args, '--bind', 'localhost', '--workers', '2']);
     const closed = once(child, 'close');
     try {
-      const client = await eventually('the port is open', () => RawClient.connect(port));
+      const client = await eventually('the port is open', () => RawClient.open(port));
       expect(await client.call('SET a 1')).toBe('+OK\r\n');
       client.close();
     } finally {

@@ -2,6 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RawClient, stringsIn } from '../../../scripts/testing/clients/raw-client.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import {
@@ -9,16 +11,14 @@ import {
   follow,
   formClusterByHand,
   introduce,
-} from '../../node/test/interop/support/fleet.ts';
+} from '../../../scripts/testing/servers/fleet.ts';
 import {
   redisServer,
   type ServerKind,
   type ServerProcess,
-} from '../../node/test/interop/support/server-process.ts';
-import { eventually } from '../../node/test/interop/support/wait.ts';
+} from '../../../scripts/testing/servers/server-process.ts';
 import type { RedisProxy } from '../src/index.ts';
 import { startProxy } from './support/proxied-cluster.ts';
-import { RawClient, stringsIn } from './support/raw-client.ts';
 
 /** The second of two primaries has the key `a`. */
 const SLOT = 15_495;
@@ -55,7 +55,7 @@ function testNodes(kind: ServerKind): void {
   });
 
   async function connect(login = 'default any'): Promise<RawClient> {
-    const client = await RawClient.connect(proxy.port);
+    const client = await RawClient.open(proxy.port);
     clients.push(client);
     expect(await client.call(`AUTH ${login}`)).toBe('+OK\r\n');
     return client;
@@ -135,7 +135,7 @@ function testNodes(kind: ServerKind): void {
     await client.call('GET z');
     expect(await admin.call('ACL LOG')).toMatch(/\r\nz\r\n.*node\r\n\$\d+\r\n127/s);
     expect(await admin.call('ACL DELUSER app')).toBe(':1\r\n');
-    await client.closed();
+    await client.closed;
   });
 
   it('gives a setting to the replicas too', async () => {

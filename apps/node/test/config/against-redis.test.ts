@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { rewriteConfigText } from '../../../../packages/server/src/config/rewrite.ts';
 import { DIRECTIVES } from '../../../../packages/server/src/config/table/index.ts';
+import { asPairs, TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import {
   describeWithRedis,
   freePort,
@@ -15,7 +16,6 @@ import {
 } from '../../../../scripts/testing/real-redis.ts';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/config-file.ts';
-import { asPairs, TestClient } from '../support/client.ts';
 
 /** Differ for a reason: the page of directives names them. */
 const OUR_OWN = new Set([
@@ -54,7 +54,7 @@ describeWithRedis('directives, held against redis-server', () => {
       ...['--save', '3600', '1', '300', '100', '60', '10000'],
       ...['--replica-ignore-disk-write-errors', 'yes'],
     ]);
-    client = await TestClient.connect(server.port);
+    client = await TestClient.open(server.port);
     real = asPairs(await client.call('config', 'get', '*'));
   });
 
@@ -247,7 +247,7 @@ describeWithRedis('directives, held against redis-server', () => {
       writeFileSync(path, file);
       const options = ['port', String(await freePort()), 'dir', server.dir];
       const child = await startOn(path, options);
-      const rewriter = await TestClient.connect(Number(options[1]));
+      const rewriter = await TestClient.open(Number(options[1]));
       if (file.includes('requirepass')) await rewriter.call('auth', 'a \x01"b');
       const changes = ['lfu-log-factor', '11', 'cluster-announce-hostname', 'h-1'];
       expect(await rewriter.text('config', 'set', ...changes)).toBe('OK');

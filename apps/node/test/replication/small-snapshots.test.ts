@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RdbReader } from '@slotmesh/rdb';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import {
   describeWithRedis,
   freePort,
@@ -13,7 +14,6 @@ import {
   temporaryDirectory,
 } from '../../../../scripts/testing/real-redis.ts';
 import { Config, loadConfigText, Node } from '../../src/index.ts';
-import { TestClient } from '../support/client.ts';
 
 let directory: TemporaryDirectory;
 let nodes: Node[];
@@ -34,7 +34,7 @@ async function start(...lines: string[]): Promise<{ node: Node; client: TestClie
   loadConfigText(config, text.join('\n'));
   const node = await Node.start({ config, writeLog: () => undefined });
   nodes.push(node);
-  return { node, client: await TestClient.connect(port) };
+  return { node, client: await TestClient.open(port) };
 }
 
 it.each(['disabled', 'on-empty-db'])(

@@ -2,14 +2,14 @@
 
 import { devNull } from 'node:os';
 import { afterAll, beforeAll } from 'vitest';
-import { Fleet, formCluster } from '../../../node/test/interop/support/fleet.ts';
+import { RawClient } from '../../../../scripts/testing/clients/raw-client.ts';
+import { Fleet, formCluster } from '../../../../scripts/testing/servers/fleet.ts';
 import {
   PATIENT,
   type ServerKind,
   type ServerProcess,
-} from '../../../node/test/interop/support/server-process.ts';
+} from '../../../../scripts/testing/servers/server-process.ts';
 import { type ProxySettings, RedisProxy } from '../../src/index.ts';
-import { RawClient } from './raw-client.ts';
 
 /** The proxy and the cluster, once the tests run. */
 export interface ProxiedCluster {
@@ -43,7 +43,7 @@ export function useProxiedCluster(
       return proxy;
     },
     async connect() {
-      const client = await RawClient.connect(proxy.port);
+      const client = await RawClient.open(proxy.port);
       clients.push(client);
       return client;
     },

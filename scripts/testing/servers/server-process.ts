@@ -4,17 +4,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import {
-  freeClusterPort,
-  type TemporaryDirectory,
-  temporaryDirectory,
-} from '../../../../../scripts/testing/ports.ts';
+import { type Reply, RespConnection } from '../clients/resp-connection.ts';
+import { eventually } from '../eventually.ts';
+import { freeClusterPort, type TemporaryDirectory, temporaryDirectory } from '../ports.ts';
 import { Guard } from './guard.ts';
-import { type Reply, RespConnection } from './resp-connection.ts';
-import { eventually } from './wait.ts';
 
 /** A program that takes redis-server's command line. */
 export interface ServerKind {
@@ -22,9 +18,11 @@ export interface ServerKind {
   readonly command: string;
   /** What stands before the directives. */
   readonly args: readonly string[];
+  /** Directives that every server of this kind gets, as on the command line. */
+  readonly directives?: readonly string[];
 }
 
-const bin = fileURLToPath(new URL('../../../bin/slotmesh-node', import.meta.url));
+const bin = fileURLToPath(new URL('../../../apps/node/bin/slotmesh-node', import.meta.url));
 
 export const redisServer: ServerKind = { name: 'redis-server', command: 'redis-server', args: [] };
 export const slotmeshNode: ServerKind = {
@@ -111,6 +109,9 @@ export class ServerProcess {
   /** Starts a node on a free port, in a folder of its own; resolves when it answers. */
   static async start(kind: ServerKind, args: readonly string[] = []): Promise<ServerProcess> {
     if (kind === slotmeshNode && !existsSync(bin)) throw new Error(`${bin} is missing`);
+    if (isAbsolute(kind.command) && !existsSync(kind.command)) {
+      throw new Error(`${kind.name} is not installed: ${kind.command} is missing`);
+    }
     for (let attempt = 1; ; attempt++) {
       const server = new ServerProcess(kind, await freeClusterPort(), args);
       try {
@@ -207,6 +208,7 @@ export class ServerProcess {
         ...this.kind.args,
         this.configPath,
         ...['--port', String(this.port), '--dir', this.directory.path],
+        ...(this.kind.directives ?? []),
         ...this.#args,
       ],
       { cwd: this.directory.path, stdio: ['ignore', 'pipe', 'pipe'], detached: true },
