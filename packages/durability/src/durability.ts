@@ -265,9 +265,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   /** A replica may win a term while it still acknowledges its primary's stream, because it serves only after it has stopped that. */
   #campaignAsReplica(record: ShardRecord, isBacked: boolean): void {
     const context = this.#context;
-    const { cause } = this.#election;
+    const { cause, isUnlisted } = this.#election;
     if (this.#isJustElected) return;
-    if (cause === null && !context.facts.isPrimaryFailing()) {
+    if (cause === null && !isUnlisted && !context.facts.isPrimaryFailing()) {
       this.#campaign = null;
       return;
     }

@@ -47,6 +47,8 @@ class Opinions<Kind extends DurabilityMessage['kind']> {
 export class Election {
   /** Why this member stands; null if it does not. */
   cause: Loss | null = null;
+  /** This replica has lost its primary, and its record does not list it. The keepers may have a newer one. */
+  isUnlisted = false;
   readonly #context: Context;
   readonly #candidates: Opinions<'stand'>;
   readonly #backers: Opinions<'back'>;
@@ -108,6 +110,7 @@ export class Election {
     const register = record === null ? undefined : registers.all.get(record.shard);
     if (register !== undefined) this.#rivals.note(register);
     const primary = record === null ? null : electionFacts.primary();
+    this.isUnlisted = false;
     this.cause =
       record === null || primary === null
         ? null
@@ -133,7 +136,8 @@ export class Election {
     const { facts, electionFacts, registers } = this.#context;
     const loss = this.#lossOf(primary);
     if (loss === null || record.phase !== 'on') return null;
-    if (!isVouchedFor && !hasMember(record, facts.self())) return null;
+    this.isUnlisted = !hasMember(record, facts.self());
+    if (this.isUnlisted && !isVouchedFor) return null;
     if (!electionFacts.mayStand() || (loss === 'resigned' && electionFacts.isDiskFailing())) {
       return null;
     }
@@ -154,6 +158,8 @@ export class Election {
     const record = message.chosen;
     this.#sentMs = context.nowMs;
     const nodes = new Set([...keepersOf(record), ...record.members.map(({ node }) => node)]);
+    // The replicas of a primary include those whose admission it has only proposed.
+    if (message.kind === 'resign') for (const node of context.facts.replicas()) nodes.add(node);
     nodes.delete(context.facts.self().node);
     for (const node of nodes) context.send(node, message);
   }

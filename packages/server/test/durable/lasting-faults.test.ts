@@ -145,22 +145,26 @@ it('a shard whose nodes are stopped together keeps all its members', () => {
   expectLasting(cluster, cluster.successorOf(0)[0]);
 });
 
-it('a replica takes over whose primary could not announce its admission', () => {
-  const cluster = start({});
-  cluster.kill(1);
-  cluster.settled(2);
-  cluster.holdBack(2);
-  for (const node of [0, 1, 2]) cluster.slowDisk(node, 'nodes.conf', 100);
-  cluster.start(1);
-  const registerAt = (node: number) =>
-    [...(cluster.nodes[node].server.cluster?.durable?.machine.registers.values() ?? [])][0];
-  const isProposed = (node: number) =>
-    registerAt(node).accepted.members.length > registerAt(node).chosen.members.length;
-  cluster.until(() => isProposed(2));
-  cluster.isolate(0);
-  expect(cluster.successorOf(0)[0]).toBe(1);
-  expectLasting(cluster, 1);
-});
+it.each(['isolate', 'kill'] as const)(
+  'a replica whose admission was not announced takes over: %s',
+  (fault) => {
+    const cluster = start({});
+    cluster.kill(1);
+    cluster.settled(2);
+    cluster.holdBack(2);
+    for (const node of [0, 1, 2]) cluster.slowDisk(node, 'nodes.conf', 100);
+    cluster.start(1);
+    const registerAt = (node: number) =>
+      [...(cluster.nodes[node].server.cluster?.durable?.machine.registers.values() ?? [])][0];
+    const isProposed = (node: number) =>
+      registerAt(node).accepted.members.length > registerAt(node).chosen.members.length;
+    cluster.until(() => isProposed(2));
+    cluster[fault](0);
+    const [successor, ms] = cluster.successorOf(0);
+    expect([successor, ms < NODE_TIMEOUT_MS]).toEqual([1, fault === 'kill']);
+    expectLasting(cluster, 1);
+  },
+);
 
 describe('slow disks', () => {
   it.each([
