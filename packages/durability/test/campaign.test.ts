@@ -1,0 +1,73 @@
+// How the primary `a` wins a term.
+
+import { expect, it } from 'vitest';
+import { RETRY_MS } from '../src/limits.ts';
+import { Driver } from './driver.ts';
+import { recordOf } from './fixtures.ts';
+
+const PROMISE = { promisedTerm: 2, promisedTo: 'a' };
+
+it('bids above all promises, once a quorum has answered', () => {
+  const a = new Driver('a');
+  expect(a.bids).toEqual([]);
+  a.answer('b', { promisedTerm: 4 });
+  expect(a.bids).toEqual([5]);
+});
+
+it('does not bid if it is no member', () => {
+  const a = new Driver('a', { records: [recordOf({ members: 'bc', leader: 'b' })] });
+  a.answer('b');
+  expect([a.bids, a.machine.role]).toEqual([[], 'outsider']);
+});
+
+it('does not count a promise to another node, and bids again after a pause', () => {
+  const a = new Driver('a');
+  a.answer('b');
+  a.answer('b', { ...PROMISE, promisedTo: 'c' });
+  expect([a.machine.proposal, a.bids]).toEqual([null, [2]]);
+  a.wait(RETRY_MS);
+  expect(a.bids).toEqual([2, 3]);
+});
+
+it('proposes only when its own promise is saved, and leads only when its own proposal is', () => {
+  const a = new Driver('a');
+  const save = () => {
+    a.step({ kind: 'saving' });
+    a.step({ kind: 'saved' });
+  };
+  a.saves = false;
+  a.answer('b');
+  for (const keeper of 'bc') a.answer(keeper, PROMISE);
+  expect(a.machine.proposal).toBeNull();
+  save();
+  a.accept('bc');
+  expect(a.machine.role).toBe('candidate');
+  save();
+  expect(a.machine.role).toBe('leader');
+});
+
+it('keeps a promise that has overtaken an older answer', () => {
+  const a = new Driver('a');
+  a.saves = false;
+  a.answer('b');
+  a.answer('b', PROMISE);
+  a.saves = true;
+  a.answer('b');
+  expect(a.machine.proposal?.term).toBe(2);
+});
+
+it('continues a proposal that may have been chosen', () => {
+  const a = new Driver('a');
+  a.answer('b');
+  a.answer('b', { ...PROMISE, accepted: recordOf({ version: 1, members: 'ab' }) });
+  expect(a.machine.proposal).toEqual(recordOf({ term: 2, version: 1, members: 'ab' }));
+});
+
+it('passes over a proposal that drops it only when that cannot have been chosen', () => {
+  const a = new Driver('a', { records: [recordOf({ leader: 'b' })] });
+  a.answer('b');
+  a.answer('b', { ...PROMISE, accepted: recordOf({ version: 1, leader: 'b', members: 'bc' }) });
+  expect(a.sent('propose')).toEqual([]);
+  a.answer('c', PROMISE);
+  expect(a.machine.proposal).toEqual(recordOf({ term: 2 }));
+});
