@@ -21,6 +21,8 @@ const LONG = [
   'packages/simulator/test/invariants/breaches.test.ts',
   'packages/simulator/test/disk/every-step.test.ts',
   'packages/member/test/simulation/{deploys,returns,seeds}.test.ts',
+  // The exhaustive search of durable writes
+  'packages/durability/test/exhaustive/search.test.ts',
   // Large data
   'packages/server/test/migration/large-collections.test.ts',
   'packages/commands/test/sizes.test.ts',
