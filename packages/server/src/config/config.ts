@@ -10,6 +10,7 @@ import { BUNDLED_EXTENSIONS, Extensions, extensionOf, type ImportModule } from '
 import { RenamedCommands } from './renamed-commands.ts';
 import { type Directive, DirectiveError, type FileContext } from './table/directive.ts';
 import { DIRECTIVES, findDirective } from './table/index.ts';
+import type { DirectiveName } from './table/names.ts';
 
 /** Carries a change out. Gives why that is not possible, or null. After a failure it is called again with the old values. */
 export type Apply = () => string | null;
@@ -71,29 +72,34 @@ export class Config {
   }
 
   /** The value as CONFIG GET prints it, by the directive's main name. */
-  text(name: string): string {
+  text(name: DirectiveName): string {
     const value = this.#values.get(name);
     if (value === undefined) throw new Error(`no directive ${name}`);
     if (this.#follower !== null) this.onChange([name], this.#follower);
     return value;
   }
 
+  /** Like {@link text}, for a directive that was looked up. @internal */
+  textOf({ name }: Directive): string {
+    return this.text(name as DirectiveName);
+  }
+
   /** Whether a file or the command line has set it. */
-  isGiven(name: string): boolean {
+  isGiven(name: DirectiveName): boolean {
     return this.#given.has(name);
   }
 
-  isOn(name: string): boolean {
+  isOn(name: DirectiveName<'boolean'>): boolean {
     return this.text(name) === 'yes';
   }
 
   /** Whole numbers and sizes; above 2^53 the nearest number. */
-  number(name: string): number {
+  number(name: DirectiveName<'number'>): number {
     return Number(this.text(name));
   }
 
   /** Space-separated values. */
-  words(name: string): string[] {
+  words(name: DirectiveName<'words'>): string[] {
     const value = this.text(name);
     return value === '' ? [] : value.split(' ');
   }
@@ -110,13 +116,12 @@ export class Config {
   /** The value of a hidden directive, by its name or alias. */
   hiddenValue(name: string): string | undefined {
     const directive = findDirective(name);
-    return directive?.hidden ? this.text(directive.name) : undefined;
+    return directive?.hidden ? this.textOf(directive) : undefined;
   }
 
   /** The directives that differ from their default and have no effect. */
   ignored(): string[] {
-    const isIgnored = ({ name, used, standard }: Directive) =>
-      !used && this.text(name) !== standard;
+    const isIgnored = (one: Directive) => !one.used && this.textOf(one) !== one.standard;
     return DIRECTIVES.filter(isIgnored).map(({ name }) => name);
   }
 
@@ -131,7 +136,7 @@ export class Config {
     const first = !this.#given.has(directive.name);
     this.#given.add(directive.name);
     this.#values.set(directive.name, this.#parse(directive, args, { first }));
-    if (BUNDLED_EXTENSIONS.has(directive.name)) this.#commandsChanged();
+    if (BUNDLED_EXTENSIONS.has(directive.name as DirectiveName<'boolean'>)) this.#commandsChanged();
     this.declaredUsers.directiveLoaded(directive.name);
   }
 
@@ -165,13 +170,13 @@ export class Config {
   }
 
   #parse(directive: Directive, args: readonly string[], fromFile: FileContext | null): string {
-    const current = this.text(directive.name);
+    const current = this.textOf(directive);
     const value = directive.kind.parse(args, current, fromFile);
     return directive.name === 'dir' ? this.#directories.find(value, current) : value;
   }
 
   /** Has `apply` called after {@link set} has changed one of these directives. */
-  onChange(names: readonly string[], apply: Apply): void {
+  onChange(names: readonly DirectiveName[], apply: Apply): void {
     for (const name of names) {
       this.#appliers.set(name, (this.#appliers.get(name) ?? new Set()).add(apply));
     }
@@ -197,7 +202,7 @@ export class Config {
   }
 
   /** Notes what a command has decided, so that CONFIG GET shows it and CONFIG REWRITE writes it. `value` as {@link text} gives it. */
-  note(name: string, value: string): void {
+  note(name: DirectiveName, value: string): void {
     if (!this.#values.has(name)) throw new Error(`no directive ${name}`);
     this.#values.set(name, value);
   }
@@ -221,7 +226,7 @@ export class Config {
       names.push(name.toLowerCase());
       found.push(directive);
     }
-    const before = found.map(({ name }) => this.text(name));
+    const before = found.map((one) => this.textOf(one));
     const restore = () => {
       for (const [i, { name }] of found.entries()) this.#values.set(name, before[i]);
     };
@@ -262,7 +267,7 @@ export class Config {
       return { kind: 'failed', name, reason };
     };
     for (const [i, directive] of directives.entries()) {
-      if (this.text(directive.name) === before[i] && !directive.reloads) continue;
+      if (this.textOf(directive) === before[i] && !directive.reloads) continue;
       for (const apply of this.#appliers.get(directive.name) ?? []) {
         if (done.has(apply)) continue;
         done.add(apply);

@@ -8,6 +8,7 @@ import { encodeText, quoteIfNeeded } from '@slotmesh/conf-file';
 import { latin1 } from '@slotmesh/resp';
 import type { Extensions } from './extensions.ts';
 import { DirectiveError } from './table/directive.ts';
+import type { DirectiveName } from './table/names.ts';
 
 /** The directives that the declared users depend on. */
 const INPUTS = [
@@ -24,9 +25,9 @@ export const bytesOfText = (text: string): string => latin1(encodeText(text));
 /** The values of the other directives. */
 interface ConfigValues {
   readonly extensions: Extensions;
-  text(name: string): string;
-  number(name: string): number;
-  isOn(name: string): boolean;
+  text(name: DirectiveName): string;
+  number(name: DirectiveName<'number'>): number;
+  isOn(name: DirectiveName<'boolean'>): boolean;
 }
 
 export class DeclaredUsers {

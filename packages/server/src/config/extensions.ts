@@ -6,6 +6,7 @@ import { commandsWith, ExtensionError, type ServedCommands } from '@slotmesh/com
 import type { Extension } from '@slotmesh/extension';
 import { json } from '@slotmesh/json';
 import { DirectiveError } from './table/directive.ts';
+import type { DirectiveName } from './table/names.ts';
 
 /** Loads the file of a `loadmodule` line. `directory` is the present `dir`. Throws a {@link DirectiveError}. */
 export type ImportModule = (
@@ -14,7 +15,7 @@ export type ImportModule = (
 ) => { readonly absolutePath: string; readonly exported: unknown };
 
 /** By the directive that turns them on. */
-export const BUNDLED_EXTENSIONS: ReadonlyMap<string, Extension> = new Map([
+export const BUNDLED_EXTENSIONS: ReadonlyMap<DirectiveName<'boolean'>, Extension> = new Map([
   ['slotmesh-json', json],
   ['slotmesh-bloom', bloom],
 ]);
@@ -22,10 +23,10 @@ export const BUNDLED_EXTENSIONS: ReadonlyMap<string, Extension> = new Map([
 export class Extensions {
   /** The arguments of each `loadmodule` line, by the absolute path of its file. */
   readonly files: Map<string, readonly string[]> = new Map();
-  readonly #config: { isOn(name: string): boolean };
+  readonly #config: { isOn(name: DirectiveName<'boolean'>): boolean };
   #added: readonly Extension[] = [];
 
-  constructor(config: { isOn(name: string): boolean }) {
+  constructor(config: { isOn(name: DirectiveName<'boolean'>): boolean }) {
     this.#config = config;
   }
 

@@ -1,7 +1,7 @@
 // The cluster and replication.
 
 import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
-import { type Directive, directive } from './directive.ts';
+import { directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -40,7 +40,7 @@ function machineName(value: string): string | null {
   return `The name of a machine must have at most ${HOSTNAME_MAX} letters, digits, dots, colons, hyphens or underscores`;
 }
 
-export const CLUSTER_DIRECTIVES: readonly Directive[] = [
+export const CLUSTER_DIRECTIVES = [
   directive('cluster-enabled', bool('no'), { fixed, used }),
   directive(
     'cluster-config-file',
@@ -94,7 +94,7 @@ export const CLUSTER_DIRECTIVES: readonly Directive[] = [
   directive('slotmesh-slot-migration-rate', memory(0, 0, ULONG_MAX), { used }),
 ];
 
-export const REPLICATION_DIRECTIVES: readonly Directive[] = [
+export const REPLICATION_DIRECTIVES = [
   directive('replicaof', replicaOf(), { used, fixed, alias: 'slaveof' }),
   directive('masteruser', text(), { used, alias: 'primaryuser' }),
   directive('masterauth', text(), { used, alias: 'primaryauth' }),

@@ -5,7 +5,7 @@ import {
   DEFAULT_COLLECTION_LIMITS as LIMITS,
 } from '@slotmesh/commands/internal';
 import { DEFAULT_MEMORY_LIMIT as MEMORY } from '@slotmesh/keyspace';
-import { type Directive, directive } from './directive.ts';
+import { directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -37,7 +37,7 @@ function baseName(what: string, kind: string, mayBeEmpty: boolean) {
   };
 }
 
-export const DATA_DIRECTIVES: readonly Directive[] = [
+export const DATA_DIRECTIVES = [
   directive('save', savePoints('3600 1 300 100 60 10000'), { used, alwaysWritten: true }),
   directive('dbfilename', textOrEmpty('dump.rdb', baseName('dbfilename', 'filename', true)), {
     used,

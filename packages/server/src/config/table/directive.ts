@@ -56,11 +56,27 @@ export type DirectiveOptions = Partial<
   Pick<Directive, 'alias' | 'fixed' | 'guarded' | 'hidden' | 'used' | 'alwaysWritten' | 'reloads'>
 >;
 
-export function directive(
-  name: string,
-  kindAndStandard: readonly [kind: Kind, standard: string],
+/** Which accessor of the configuration fits a value. Every value can be read as text too. */
+export type Form = 'text' | 'boolean' | 'number' | 'words';
+
+/** `form` exists only for the compiler. */
+export type KindAndStandard<F extends Form = 'text'> = readonly [
+  kind: Kind,
+  standard: string,
+  form?: F,
+];
+
+/** A row of the table, whose name and form the compiler knows: see names.ts. */
+export interface DirectiveRow<Name extends string, F extends Form> extends Directive {
+  readonly name: Name;
+  readonly form?: F;
+}
+
+export function directive<Name extends string, F extends Form>(
+  name: Name,
+  kindAndStandard: KindAndStandard<F>,
   options: DirectiveOptions = {},
-): Directive {
+): DirectiveRow<Name, F> {
   const [kind, standard] = kindAndStandard;
   return {
     name,

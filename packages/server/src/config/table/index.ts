@@ -8,7 +8,7 @@ import { SERVER_DIRECTIVES } from './server.ts';
 import { TLS_DIRECTIVES } from './tls.ts';
 import { VALKEY_DIRECTIVES } from './valkey.ts';
 
-export const DIRECTIVES: readonly Directive[] = [
+export const DIRECTIVES = [
   ...SERVER_DIRECTIVES,
   ...CLUSTER_DIRECTIVES,
   ...REPLICATION_DIRECTIVES,

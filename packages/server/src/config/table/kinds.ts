@@ -2,14 +2,18 @@
 // Error texts: redis-server 7.0.
 
 import { quoteArgument } from '@slotmesh/conf-file';
-import { DirectiveError, type Kind, UnsupportedValueError } from './directive.ts';
+import {
+  DirectiveError,
+  type Form,
+  type Kind,
+  type KindAndStandard,
+  UnsupportedValueError,
+} from './directive.ts';
 
 export const INT_MAX = 2_147_483_647n;
 export const UINT_MAX = 4_294_967_295n;
 export const LONG_MAX = 9_223_372_036_854_775_807n;
 export const ULONG_MAX = 18_446_744_073_709_551_615n;
-
-export type KindAndStandard = readonly [kind: Kind, standard: string];
 
 const UNITS = new Map<string, bigint>([
   ['', 1n],
@@ -76,7 +80,7 @@ const yesNo = single((text) => {
   throw new DirectiveError("argument must be 'yes' or 'no'");
 });
 
-export function bool(standard: 'yes' | 'no'): KindAndStandard {
+export function bool(standard: 'yes' | 'no'): KindAndStandard<'boolean'> {
   return [yesNo, standard];
 }
 
@@ -84,7 +88,7 @@ export function integer(
   standard: number,
   least: bigint | number,
   most: bigint | number,
-): KindAndStandard {
+): KindAndStandard<'number'> {
   const kind = single((text) => {
     const value = parseWhole(text);
     if (value === null) throw new DirectiveError("argument couldn't be parsed into an integer");
@@ -98,7 +102,7 @@ export function memory(
   standard: bigint | number,
   least: bigint | number,
   most: bigint,
-): KindAndStandard {
+): KindAndStandard<'number'> {
   const parse = (text: string) => {
     const value = parseMemory(text) ?? (least < 0 ? parseWhole(text) : null);
     if (value === null) throw new DirectiveError('argument must be a memory value');
@@ -168,12 +172,18 @@ export function textOrEmpty(
   return [{ ...kind, lines: (value) => [quoteArgument(value)] }, standard];
 }
 
+/** Words with spaces between them, given as one argument. */
+export function wordList(): KindAndStandard<'words'> {
+  const [kind, standard] = text();
+  return [kind, standard];
+}
+
 /** Numbers outside are taken as the nearest one inside: a hint rather than an order. */
 export function clamped(
-  kind: KindAndStandard,
+  kind: KindAndStandard<'number'>,
   least: bigint | number,
   most: bigint | number,
-): KindAndStandard {
+): KindAndStandard<'number'> {
   const [inner, standard] = kind;
   const parse: Kind['parse'] = (args, current, fromFile) => {
     const value = BigInt(inner.parse(args, current, fromFile));
@@ -184,11 +194,11 @@ export function clamped(
 }
 
 /** Only the default is possible, and the values that mean the same. `refusal` says why, and what to do instead. */
-export function only(
-  kind: KindAndStandard,
+export function only<F extends Form>(
+  kind: KindAndStandard<F>,
   refusal: string,
   equivalents: readonly string[] = [],
-): KindAndStandard {
+): KindAndStandard<F> {
   const [inner, standard] = kind;
   const parse: Kind['parse'] = (args, current, fromFile) => {
     const value = inner.parse(args, current, fromFile);

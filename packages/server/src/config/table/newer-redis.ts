@@ -2,12 +2,12 @@
 // from its standard value.
 
 import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
-import { type Directive, directive } from './directive.ts';
+import { directive } from './directive.ts';
 import { bool, INT_MAX, integer, LONG_MAX, memory } from './kinds.ts';
 
 const used = true;
 
-export const NEWER_REDIS_DIRECTIVES: readonly Directive[] = [
+export const NEWER_REDIS_DIRECTIVES = [
   directive('slowlog-entry-max-argc', integer(DEFAULTS['slowlog-entry-max-argc'], 2, INT_MAX), {
     used,
   }),

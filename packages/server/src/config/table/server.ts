@@ -2,7 +2,7 @@
 
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
-import { type Directive, directive } from './directive.ts';
+import { directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -17,6 +17,7 @@ import {
   text,
   textOrEmpty,
   UINT_MAX,
+  wordList,
 } from './kinds.ts';
 import { bindAddresses, outputBufferLimits, shutdownFlags } from './special-kinds.ts';
 
@@ -45,7 +46,7 @@ function redisVersion(value: string): string | null {
 
 const NO_MARKS = 'sockets cannot be marked: use bind-source-addr, or match the user of the process';
 
-export const SERVER_DIRECTIVES: readonly Directive[] = [
+export const SERVER_DIRECTIVES = [
   directive('port', integer(6379, 0, 65_535), { used }),
   directive('bind', bindAddresses('* -::*'), { used }),
   directive('bind-source-addr', text(), { used }),
@@ -85,7 +86,7 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('enable-debug-command', PERMISSION, { fixed, used }),
   directive('slotmesh-json', bool('yes'), { fixed, used }),
   directive('slotmesh-bloom', bool('yes'), { fixed, used }),
-  directive('slotmesh-replica-modules', text(), { used }),
+  directive('slotmesh-replica-modules', wordList(), { used }),
   directive('enable-module-command', PERMISSION, { fixed }),
 
   directive('daemonize', bool('no'), { fixed, used }),

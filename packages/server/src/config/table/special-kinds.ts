@@ -1,8 +1,8 @@
 // Directives whose values have a form of their own.
 
 import { quoteArgument, quoteIfNeeded } from '@slotmesh/conf-file';
-import { DirectiveError, type Kind } from './directive.ts';
-import { formatMemory, type KindAndStandard, parseMemory } from './kinds.ts';
+import { DirectiveError, type Kind, type KindAndStandard } from './directive.ts';
+import { formatMemory, parseMemory } from './kinds.ts';
 
 function many(parse: Kind['parse'], lines: Kind['lines']): Kind {
   return { takesMany: true, parse, lines };
@@ -15,7 +15,7 @@ function words(value: string): string[] {
 const SAVE_ERROR = 'Invalid save parameters';
 
 /** `save <seconds> <changes>...`; in a file each line adds to those before it, and `save ""` takes all away. */
-export function savePoints(standard: string): KindAndStandard {
+export function savePoints(standard: string): KindAndStandard<'words'> {
   const parse: Kind['parse'] = (args, current, fromFile) => {
     const clears = args.length === 1 && args[0] === '';
     const numbers = clears ? [] : args;
@@ -41,7 +41,7 @@ export function savePoints(standard: string): KindAndStandard {
 const CLASSES = ['normal', 'slave', 'pubsub'];
 
 /** `client-output-buffer-limit <class> <hard> <soft> <seconds>...`: classes that are not named keep their limits. */
-export function outputBufferLimits(standard: string): KindAndStandard {
+export function outputBufferLimits(standard: string): KindAndStandard<'words'> {
   const parse: Kind['parse'] = (args, current) => {
     if (args.length % 4 !== 0) {
       throw new DirectiveError('Wrong number of arguments in buffer limit configuration.');
@@ -84,7 +84,7 @@ export function outputBufferLimits(standard: string): KindAndStandard {
 const BIND_MAX = 16;
 
 /** `bind <address>...`; one that starts with `-` need not be there. */
-export function bindAddresses(standard: string): KindAndStandard {
+export function bindAddresses(standard: string): KindAndStandard<'words'> {
   const parse: Kind['parse'] = (args) => {
     if (args.length > BIND_MAX) throw new DirectiveError('Too many bind addresses specified.');
     if (args.some((address) => /^[#=]|,/.test(address))) {
@@ -147,7 +147,7 @@ export function keyspaceEvents(): KindAndStandard {
 }
 
 /** Three numbers from -2000 to 2000, none smaller than the one before. */
-export function oomScores(standard: string): KindAndStandard {
+export function oomScores(standard: string): KindAndStandard<'words'> {
   const parse: Kind['parse'] = (args) => {
     if (args.length !== 3) throw new DirectiveError('wrong number of arguments');
     const values = args.map((argument) => {
@@ -164,7 +164,7 @@ export function oomScores(standard: string): KindAndStandard {
 }
 
 /** Percentages from 0 to 100. */
-export function percentiles(standard: string): KindAndStandard {
+export function percentiles(standard: string): KindAndStandard<'words'> {
   const parse: Kind['parse'] = (args) => {
     if (args.length === 1 && args[0] === '') return '';
     const values = args.map((argument) => {
@@ -187,7 +187,7 @@ export function percentiles(standard: string): KindAndStandard {
 }
 
 /** shutdown-on-sigterm and -sigint: one or more of the flags. */
-export function shutdownFlags(): KindAndStandard {
+export function shutdownFlags(): KindAndStandard<'words'> {
   const names = ['default', 'save', 'nosave', 'now', 'force', 'safe', 'failover'];
   const parse: Kind['parse'] = (args) => {
     const flags = args.map((argument) => argument.toLowerCase());

@@ -1,14 +1,14 @@
 // TLS with certificates, and the shared secret.
 
-import { type Directive, directive } from './directive.ts';
-import { bool, choice, INT_MAX, integer, text } from './kinds.ts';
+import { directive } from './directive.ts';
+import { bool, choice, INT_MAX, integer, text, wordList } from './kinds.ts';
 
 const fixed = true;
 const used = true;
 const reloads = true;
 
 /** The host builds its TLS contexts from these. */
-const CERTIFICATE_DIRECTIVES: readonly Directive[] = [
+const CERTIFICATE_DIRECTIVES = [
   directive('tls-port', integer(0, 0, 65_535), { used }),
   directive('tls-cluster', bool('no'), { used }),
   directive('tls-replication', bool('no'), { used }),
@@ -29,14 +29,12 @@ const CERTIFICATE_DIRECTIVES: readonly Directive[] = [
   directive('tls-protocols', text(), { used }),
   directive('tls-ciphers', text(), { used }),
   directive('tls-ciphersuites', text(), { used }),
-  directive('tls-expected-peer-name', text(), { used }),
+  directive('tls-expected-peer-name', wordList(), { used }),
 ];
 
-export const CERTIFICATE_OPTION_NAMES: readonly string[] = CERTIFICATE_DIRECTIVES.map(
-  ({ name }) => name,
-);
+export const CERTIFICATE_OPTION_NAMES = CERTIFICATE_DIRECTIVES.map(({ name }) => name);
 
-export const TLS_DIRECTIVES: readonly Directive[] = [
+export const TLS_DIRECTIVES = [
   ...CERTIFICATE_DIRECTIVES,
   directive('cluster-bus-port-protected-mode', bool('no'), { fixed, used }),
   // The secret has no directive of its own, so CONFIG GET, `ps` and errors in a line cannot show it.

@@ -6,7 +6,7 @@ import {
   SETTING_DEFAULTS as DEFAULTS,
   DEFAULT_COLLECTION_LIMITS as LIMITS,
 } from '@slotmesh/commands/internal';
-import { type Directive, directive } from './directive.ts';
+import { directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -41,7 +41,7 @@ function ipAddress(version: 4 | 6): (value: string) => string | null {
   };
 }
 
-export const VALKEY_DIRECTIVES: readonly Directive[] = [
+export const VALKEY_DIRECTIVES = [
   directive('availability-zone', textOrEmpty('', zone), { used }),
   directive('cluster-ping-interval', integer(0, 0, LONG_MAX), { hidden, used }),
   directive('cluster-message-gossip-perc', integer(10, 1, 100), { hidden, used }),
