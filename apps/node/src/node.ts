@@ -7,7 +7,7 @@ import { REDIS_VERSION } from '@slotmesh/commands';
 import { type Listener, Logger, type LogLevel, logWriter } from '@slotmesh/io';
 import { listenUnix } from '@slotmesh/io/internal';
 import { type ElectionPolicy, errorText, Server, StartError } from '@slotmesh/server';
-import type { Config } from './config/config.ts';
+import type { Config, DirectiveName } from './config/config.ts';
 import { backlogMax, warnOfBacklog } from './host/backlog.ts';
 import { descriptorsMax, limitClients } from './host/descriptors.ts';
 import { HttpPort } from './host/http-port.ts';
@@ -273,7 +273,7 @@ export class Node {
   }
 
   /** A path of the configuration, absolute; '' = not set. */
-  #path(directive: string): string {
+  #path(directive: DirectiveName): string {
     const path = this.config.text(directive);
     return path === '' ? '' : resolve(this.config.text('dir'), path);
   }

@@ -7,11 +7,11 @@ import type { HostTime } from '@slotmesh/proxy-core';
 import { CommandDecoder } from '@slotmesh/resp';
 import { SlotTable } from '@slotmesh/router';
 import { afterEach, expect, it } from 'vitest';
-import { ClientMemory } from '../../../packages/proxy-core/src/client-memory.ts';
 import { keyOf } from '../../../packages/proxy-core/src/pubsub/subscription.ts';
 import { Subscriptions } from '../../../packages/proxy-core/src/pubsub/subscriptions.ts';
-import { startTask } from '../../../packages/proxy-core/src/task.ts';
-import { Turn } from '../../../packages/proxy-core/src/turn.ts';
+import { ClientMemory } from '../../../packages/proxy-core/src/runtime/client-memory.ts';
+import { startTask } from '../../../packages/proxy-core/src/runtime/task.ts';
+import { Turn } from '../../../packages/proxy-core/src/runtime/turn.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
 import { nodeHost } from '../src/host/node-host.ts';
 

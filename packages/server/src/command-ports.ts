@@ -57,9 +57,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       entries: () => config.entries(),
       value: (name) => {
         const directive = findDirective(name);
-        return directive === undefined || directive.hidden
-          ? undefined
-          : config.text(directive.name);
+        return directive === undefined || directive.hidden ? undefined : config.textOf(directive);
       },
       hiddenValue: (name) => config.hiddenValue(name),
       set: (pairs, isLocal) => config.set(pairs, isLocal),

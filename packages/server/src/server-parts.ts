@@ -7,6 +7,7 @@ import type { Keyspace } from '@slotmesh/keyspace';
 import type { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import type { Config } from './config/config.ts';
+import type { DirectiveName } from './config/table/names.ts';
 import type { SlotExports } from './migration/slot-exports.ts';
 import type { Persistence } from './persistence/persistence.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
@@ -58,7 +59,7 @@ export interface ServerParts {
   readonly heartbeat: Heartbeat;
   readonly clocks: Clocks;
   readonly turn: Turn;
-  path(directive: string): string;
+  path(directive: DirectiveName): string;
   stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void;
   kill(done: () => void): void;
 }

@@ -12,6 +12,7 @@ import { busPortOf } from './cluster/cluster-options.ts';
 import { commandPorts } from './command-ports.ts';
 import { AclFile } from './config/acl-file.ts';
 import type { Config } from './config/config.ts';
+import type { DirectiveName } from './config/table/names.ts';
 import { checkSyncSettings } from './definitions/settings.ts';
 import { loadFirstData } from './first-data.ts';
 import { KeyTransfers } from './migration/key-transfers.ts';
@@ -254,7 +255,7 @@ export class Server implements ServerParts {
   }
 
   /** A path of the configuration, absolute; '' = not set. */
-  path(directive: string): string {
+  path(directive: DirectiveName): string {
     const path = this.config.text(directive);
     return path === '' ? '' : this.#host.files.resolve(this.config.text('dir'), path);
   }

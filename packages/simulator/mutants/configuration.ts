@@ -37,7 +37,7 @@ export const CONFIGURATION: readonly Mutant[] = [
     breaks: 'In an emulated database, a user has its rights of database 0.',
     edits: [
       {
-        file: 'proxy-core/src/users/identity.ts',
+        file: 'proxy-core/src/clients/identity.ts',
         find: 'database: this.#client.database,',
         replace: 'database: this.database,',
       },

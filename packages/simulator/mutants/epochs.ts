@@ -67,7 +67,7 @@ export const EPOCHS: readonly Mutant[] = [
     breaks: 'Headers tell a new config epoch before it is on the disk.',
     edits: [
       {
-        file: 'gossip/src/slots/saved-claim.ts',
+        file: 'gossip/src/state/saved-claim.ts',
         find: 'if (!this.#isTracked || topology.primaryOf(self) !== NO_NODE) return null;',
         replace: 'return null;',
       },

@@ -28,7 +28,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     breaks: 'Gossip brings a forgotten node back during its ban.',
     edits: [
       {
-        file: 'gossip/src/messages/received-gossip.ts',
+        file: 'gossip/src/received-gossip.ts',
         find: 'if (blacklist.has(entry.node, nowMs)) {',
         replace: 'if (blacklist.has(entry.node, nowMs) && nowMs === 0) {',
       },
@@ -44,7 +44,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     breaks: 'Bans that nodes tell each other never run out: a node cannot come back.',
     edits: [
       {
-        file: 'gossip/src/membership/blacklist.ts',
+        file: 'gossip/src/state/blacklist.ts',
         find: 'const ttlS = Math.floor((endMs - nowMs) / 1000);',
         replace: 'const ttlS = Math.ceil((endMs - nowMs) / 1000);',
       },
@@ -170,7 +170,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     breaks: 'Of two processes with one id none stands aside: both serve the same slots.',
     edits: [
       {
-        file: 'gossip/src/duplicate-id/duplicate-id.ts',
+        file: 'gossip/src/membership/duplicate-id.ts',
         find: 'duplicates.standsAside = standsAside;',
         replace: '',
       },

@@ -5,6 +5,8 @@ import { resolve } from 'node:path';
 import { DirectiveError, errorText, Config as ServerConfig } from '@slotmesh/server';
 import { importModule } from './import-module.ts';
 
+export type DirectiveName = Parameters<ServerConfig['text']>[0];
+
 /**
  * The process never changes its working directory: paths of the configuration are resolved against `dir`. This lets several
  * nodes share one process.

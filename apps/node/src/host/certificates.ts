@@ -10,6 +10,7 @@ import {
   type TlsServerOptions,
 } from '@slotmesh/io';
 import type { CertificateLoad, Config, HostCertificates } from '@slotmesh/server';
+import type { DirectiveName } from '../config/config.ts';
 import { type PortSecurity, tlsServerOf } from './socket-acceptor.ts';
 
 type Facts = ReturnType<HostCertificates['facts']>;
@@ -71,7 +72,7 @@ export class NodeCertificates implements HostCertificates {
 
   #read(): Settings {
     const config = this.#config;
-    const path = (name: string) =>
+    const path = (name: DirectiveName) =>
       config.text(name) && resolve(config.text('dir'), config.text(name));
     const server = readTlsFiles({
       certFile: path('tls-cert-file'),

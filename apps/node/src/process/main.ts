@@ -252,7 +252,9 @@ function listenToSignals(write: (line: string) => void): (node: Node) => void {
 }
 
 function endOrderly(node: Node, signal: Signal): void {
-  const request = shutdownRequest(node.config.words(`shutdown-on-${signal.toLowerCase()}`));
+  const request = shutdownRequest(
+    node.config.words(`shutdown-on-${signal.toLowerCase() as Lowercase<Signal>}`),
+  );
   node.stop(request).then(
     (hasEnded) => {
       if (hasEnded) process.exit(0);

@@ -18,6 +18,7 @@ import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { ClusterFeature } from '../cluster/features.ts';
 import type { TableFile } from '../cluster/table-file.ts';
 import type { Config } from '../config/config.ts';
+import type { DirectiveName } from '../config/table/names.ts';
 import type { LoadedData, Persistence } from '../persistence/persistence.ts';
 import type { NodeReplication } from '../replication/node-replication.ts';
 import { refusalOfReplicas } from '../replication/withheld-data.ts';
@@ -41,7 +42,7 @@ export interface CopyGuardParts {
     readonly processor: { readonly availability: { readonly isBusy: boolean } };
     readonly persistence: Persistence;
     readonly replication: NodeReplication;
-    path(directive: string): string;
+    path(directive: DirectiveName): string;
   };
   readonly cluster: ClusterNode;
   readonly file: TableFile;

@@ -8,6 +8,7 @@ import { NO_NODE, StatusBit } from '@slotmesh/topology';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { ClusterFeature } from '../cluster/features.ts';
 import type { Config } from '../config/config.ts';
+import type { DirectiveName } from '../config/table/names.ts';
 import type { HeldReplies } from '../replies/position-waits.ts';
 import type { ReplyBarrier, ReplySource } from '../replies/reply-barrier.ts';
 import { fileFailureText } from '../runtime/error-text.ts';
@@ -37,7 +38,7 @@ export interface DefinitionSyncParts {
     readonly guard: Guard;
     readonly heartbeat: Heartbeat;
     readonly processor: CommandProcessor;
-    path(directive: string): string;
+    path(directive: DirectiveName): string;
   };
   readonly cluster: ClusterNode;
   readonly barrier: ReplyBarrier;

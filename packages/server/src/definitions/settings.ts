@@ -5,7 +5,7 @@ import type { Config } from '../config/config.ts';
 import { StartError } from '../runtime/start-error.ts';
 import type { LinkSecurity } from '../security/link-security.ts';
 
-export const SYNC_DIRECTIVES: readonly string[] = ['cluster-sync-users', 'cluster-sync-functions'];
+export const SYNC_DIRECTIVES = ['cluster-sync-users', 'cluster-sync-functions'] as const;
 
 /** Checks them now, and at each later change. @throws StartError */
 export function checkSyncSettings(config: Config, security: LinkSecurity): void {

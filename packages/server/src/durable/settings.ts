@@ -2,9 +2,10 @@
 
 import type { DurabilityOptions } from '@slotmesh/durability';
 import type { Config } from '../config/config.ts';
+import type { DirectiveName } from '../config/table/names.ts';
 
 /** Each with the one value that the mode allows, and what any other would do. */
-export const REQUIRED_SETTINGS: ReadonlyMap<string, readonly [value: string, harm: string]> =
+export const REQUIRED_SETTINGS: ReadonlyMap<DirectiveName, readonly [value: string, harm: string]> =
   new Map([
     ['maxmemory-policy', ['noeviction', 'eviction deletes acknowledged writes']],
     ['replica-ignore-maxmemory', ['yes', 'a replica could drop what it has acknowledged']],
@@ -15,7 +16,7 @@ export const REQUIRED_SETTINGS: ReadonlyMap<string, readonly [value: string, har
 /** Why one of these directives breaks the promise, as a clause; null if none does. */
 export function brokenSetting(
   config: Config,
-  names: Iterable<string> = REQUIRED_SETTINGS.keys(),
+  names: Iterable<DirectiveName> = REQUIRED_SETTINGS.keys(),
 ): string | null {
   for (const name of names) {
     const [value, harm] = REQUIRED_SETTINGS.get(name) ?? [];

@@ -24,10 +24,13 @@ const TAKEOVER_SHARE = 1 / 8;
 const REPLICA_HARD_LIMIT = 5;
 
 /** The directives that {@link OutgoingMigration.readSettings} reads. */
-export const MIGRATION_DIRECTIVES: readonly string[] = [
-  ...['slotmesh-slot-migration-rate', 'rdb-key-save-delay', 'repl-timeout'],
-  ...['cluster-manual-failover-timeout', 'client-output-buffer-limit'],
-];
+export const MIGRATION_DIRECTIVES = [
+  'slotmesh-slot-migration-rate',
+  'rdb-key-save-delay',
+  'repl-timeout',
+  'cluster-manual-failover-timeout',
+  'client-output-buffer-limit',
+] as const;
 
 export interface OutgoingMigrationParts {
   readonly host: Host;

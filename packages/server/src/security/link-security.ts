@@ -151,7 +151,7 @@ export class LinkSecurity {
     const { host, config } = this.#parts;
     if (secrets.some((secret) => secret !== NO_SECRET)) {
       if (host.network.certificates === undefined) return 'this host has no TLS';
-      const name = ['tls-cluster', 'tls-replication'].find((one) => config.isOn(one));
+      const name = (['tls-cluster', 'tls-replication'] as const).find((one) => config.isOn(one));
       if (name !== undefined) return `${SECRET_FILE} and ${name} yes exclude each other`;
     }
     if (!config.isOn('cluster-enabled')) return null;

@@ -36,7 +36,7 @@ export function repeatedPort(services: readonly Service[]): Service | undefined 
 
 /** Why the nodes of a cluster could not reach each other with these directives; null if they can. */
 export function clusterPortsProblem(config: Config): string | null {
-  const switches = ['tls-cluster', 'tls-replication'];
+  const switches = ['tls-cluster', 'tls-replication'] as const;
   if (config.number('tls-port') === 0) {
     const name = switches.find((one) => config.isOn(one));
     return name === undefined ? null : `${name} yes needs tls-port in a cluster`;

@@ -71,7 +71,7 @@ function drawCommand(dice: Dice, numbers: readonly string[], isEmulated: boolean
   const template = dice.pick(COMMANDS.split(',')).split(' ');
   const words = template.map((word) => dice.pick(values[word] ?? [word]));
   // A script sees the keys of one node only.
-  if (!isEmulated || words[0] === 'KEYS' || dice.chance(0.6)) return words;
+  if (!isEmulated || words[0] === 'KEYS' || dice.chance(0.6) || words[0] === 'DBSIZE') return words;
   const keys = words.filter((word) => KEYS.includes(word));
   if (keys.length === 0) keys.push(KEYS[2]);
   return ['EVAL', SCRIPT, `${keys.length}`, ...keys, ...words];

@@ -4,6 +4,7 @@
 import type { AofHistory } from '@slotmesh/aof';
 import type { AppendOnlyFacts, AppendOnlyPort } from '@slotmesh/commands';
 import type { Config } from '../../config/config.ts';
+import type { DirectiveName } from '../../config/table/names.ts';
 import { errorText, fileFailureText } from '../../runtime/error-text.ts';
 import { endsProcess } from '../../runtime/guard.ts';
 import type { Host, HostTime } from '../../runtime/host.ts';
@@ -73,7 +74,7 @@ export class AppendOnly implements AppendOnlyPort {
         this.dataReplaced();
       },
     });
-    const onChange = (names: string[], apply: () => void): void =>
+    const onChange = (names: DirectiveName[], apply: () => void): void =>
       config.onChange(names, () => {
         apply();
         return null;

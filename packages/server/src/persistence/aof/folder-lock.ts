@@ -23,8 +23,8 @@ export class FolderLock {
 
   /** Locks the files that the configuration names now. Throws an error that says why it cannot. */
   take(): void {
-    const [dir, folder, stem] = ['dir', 'appenddirname', 'appendfilename'].map((directive) =>
-      this.#config.text(directive),
+    const [dir, folder, stem] = (['dir', 'appenddirname', 'appendfilename'] as const).map(
+      (directive) => this.#config.text(directive),
     );
     const name = this.#files.resolve(this.#files.resolve(dir, folder), stem);
     if (this.#held?.name === name) return;
