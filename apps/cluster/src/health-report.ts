@@ -30,11 +30,14 @@ export interface HealthReport {
   readonly notes?: readonly Finding[];
 }
 
+/** Scripts wait for the status `ok`, and waiting changes no placement. So its risks are notes, unless `isPlacementStrict`. */
 export function healthReportOf(
   nodes: readonly SurveyedNode[],
-  findings: readonly Finding[],
-  notes: readonly Finding[] = [],
+  all: readonly Finding[],
+  isPlacementStrict = false,
 ): HealthReport {
+  const notes = all.filter(({ code }) => code === 'SINGLE_POINT_OF_FAILURE' && !isPlacementStrict);
+  const findings = all.filter((one) => !notes.includes(one));
   const isWorkingReplicaOf = (id: string) => (node: SurveyedNode) =>
     node.primary === id && node.report?.info.get('master_link_status') === 'up';
   const primaries = nodes.flatMap(({ id, name, primary, slots, report }) => {

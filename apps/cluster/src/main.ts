@@ -87,12 +87,7 @@ async function check(
   command: Extract<ToolCommand, { name: 'check' }>,
 ): Promise<number> {
   const nodes = await runner.run(admin.survey());
-  const findings = checkHealth(nodes, command);
-  // Scripts rely on the exit code, so what only the names of machines reveal is a note.
-  const notes = checkHealth(nodes, { ...command, machines: true }).filter(
-    ({ message }) => !findings.some((one) => one.message === message),
-  );
-  const health = healthReportOf(nodes, findings, notes);
+  const health = healthReportOf(nodes, checkHealth(nodes, command), command.isPlacementStrict);
   output.health(health);
   if (!options.isJson && nodes.some(({ report }) => report?.users === null)) {
     output.note('Users were not compared, because a node refuses ACL LIST.');

@@ -25,7 +25,7 @@ import { resolveNodeName } from './node-name.ts';
 
 export type ToolCommand =
   | AdminCommand
-  | ({ readonly name: 'check' } & HealthOptions)
+  | ({ readonly name: 'check'; readonly isPlacementStrict: boolean } & HealthOptions)
   | {
       readonly name: 'call';
       readonly words: readonly string[];
@@ -47,6 +47,7 @@ const FLAGS = {
   takeover: SWITCH,
   durable: SWITCH,
   'ignore-hosts': SWITCH,
+  'strict-placement': SWITCH,
   keep: { type: 'string', multiple: true },
   discard: { type: 'string', multiple: true },
   only: TEXT,
@@ -105,7 +106,7 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
     'check',
     {
       // Those of a migration have no effect, and stay accepted.
-      flags: ['replicas', 'ignore-hosts', ...MIGRATING],
+      flags: ['replicas', 'ignore-hosts', 'strict-placement', ...MIGRATING],
       read: readCheck,
     },
   ],
@@ -261,7 +262,14 @@ function credentialsOf({ user, password }: Login) {
 /** A cluster that is meant to have no replicas outlasts the loss of no host. */
 function readCheck({ values }: CommandLine): ToolCommand {
   const replicas = replicasOf(values) ?? 1;
-  return { name: 'check', replicas, hosts: replicas > 0 && !values['ignore-hosts'] };
+  const hosts = replicas > 0 && !values['ignore-hosts'];
+  const isPlacementStrict = values['strict-placement'] === true;
+  if (isPlacementStrict && !hosts) {
+    throw new UsageError(
+      '--strict-placement cannot be combined with --ignore-hosts or --replicas 0',
+    );
+  }
+  return { name: 'check', replicas, hosts, machines: true, isPlacementStrict };
 }
 
 async function readAddNode({ values, addresses }: CommandLine): Promise<ToolCommand> {

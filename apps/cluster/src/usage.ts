@@ -15,12 +15,13 @@ interface CommandHelp {
 const COMMANDS: readonly CommandHelp[] = [
   {
     name: 'check',
-    operands: 'ADDRESS [--replicas N] [--ignore-hosts]',
+    operands: 'ADDRESS [--replicas N] [--ignore-hosts | --strict-placement]',
     summary: 'Shows the primaries, what is wrong, and what to do about it.',
     example: '127.0.0.1:7000',
     options: `
   --replicas N               how many replicas each primary should have (default 1)
-  --ignore-hosts             no word of hosts, machines and zones whose loss would take a shard down`,
+  --ignore-hosts             no word of hosts, machines and zones whose loss would take a shard down
+  --strict-placement         those are warnings, with exit code 4; by default they are only notes`,
   },
   {
     name: 'create',

@@ -50,7 +50,8 @@ it.each([
   ['durable h:1 accept-loss ab', { name: 'accept-loss', node: { text: 'ab' } }],
   ['recover h:1 --keep ab --discard cd', { keep: [{ text: 'ab' }], discard: [{ text: 'cd' }] }],
   ['create h:1 --replicas 2 --durable', { replicas: 2, durable: true }],
-  ['check h:1', { hosts: true }],
+  ['check h:1', { hosts: true, machines: true, isPlacementStrict: false }],
+  ['check h:1 --strict-placement', { hosts: true, machines: true, isPlacementStrict: true }],
   ['check h:1 --ignore-hosts', { hosts: false }],
   ['rebalance h:1 --watch --interval 5', { watch: { intervalMs: 5000, startPercent: 10 } }],
   ['call h:1 LRANGE list 0 -1 --json', { words: ['LRANGE', 'list', '0', '-1'], only: null }],
@@ -116,4 +117,8 @@ it.each([
   ['fix h:1 --user me', '--user needs --pass'],
 ])('refuses "%s"', async (line, message) => {
   await expect(parse(line)).rejects.toMatchObject({ code: 'USAGE', message });
+});
+
+it.each(['--ignore-hosts', '--replicas 0'])('refuses --strict-placement with %s', async (flag) => {
+  await expect(parse(`check h:1 --strict-placement ${flag}`)).rejects.toThrow('cannot be combined');
 });
