@@ -158,6 +158,27 @@ describe('a large collection', () => {
 });
 
 describe('the target', () => {
+  test.each(['before', 'after'])(
+    'gets expired keys that were written %s the first copy, and then their deletion',
+    (when) => {
+      if (when === 'after') moveAll();
+      // These fill several batches, so some are postponed.
+      for (let i = 0; i < 100; i++) client.run('SET', `{key}${i}`, 'v'.repeat(5000), 'PX', '100');
+      client.run('SET', '{key}large', 'v'.repeat(2_000_000), 'PX', '100');
+      client.run('HSETEX', '{key}field', 'PX', '100', 'FIELDS', '1', 'name', 'value');
+      const counts = () =>
+        [source, target].map((one) => one.keyspace.databases[0].countInSlot(SLOT));
+      source.nowMs += 5000;
+      target.nowMs += 5000;
+      moveAll();
+      target.keyspace.expireCycle(target.nowMs, 1000);
+      expect(counts()).toEqual([102, 102]);
+      source.keyspace.expireCycle(source.nowMs, 1000);
+      moveAll();
+      expect(counts()).toEqual([0, 0]);
+    },
+  );
+
   test('keeps what has expired until the source deletes it', () => {
     client.run('HSET', 'key', ...numbers);
     client.run('PEXPIREAT', 'key', `${source.nowMs + 1000}`);

@@ -4,7 +4,7 @@
 
 import { BufferCell } from '@slotmesh/collections';
 import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
-import { ValueKind } from '@slotmesh/keyspace';
+import { type Database, ValueKind } from '@slotmesh/keyspace';
 import { KeyBatchWriter, type SlotSource } from '@slotmesh/migration';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { KeyObserver } from '../services/notifications/key-events.ts';
@@ -235,11 +235,7 @@ export class SlotReader implements SlotSource, KeyObserver {
     const key = latin1Bytes(text);
     batch.select(number);
     const { length } = key;
-    const { touchOnFind } = database;
-    database.touchOnFind = false;
-    const nowMs = this.#server.ports.clock.wallMs();
-    const isFound = database.find(keySlot(key), key, 0, length, nowMs);
-    database.touchOnFind = touchOnFind;
+    const isFound = this.#peek(database, key);
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = database;
     const { payloads } = this.#server;
     const sizeBytes = isFound
@@ -261,6 +257,19 @@ export class SlotReader implements SlotSource, KeyObserver {
       batch.addCollection(key, 0, length, payloads.dumpFound(database), foundExpireAtMs);
     }
     if (purpose === 'follow') this.#followed.follow(batch, number, key);
+  }
+
+  /** Looks a key up without touching it. Like the scan of a slot, it finds an expired key and does not delete it. */
+  #peek(database: Database, key: Uint8Array): boolean {
+    const { keyspace, ports } = this.#server;
+    const { expiredKeys } = keyspace;
+    const { touchOnFind } = database;
+    keyspace.expiredKeys = 'keep';
+    database.touchOnFind = false;
+    const isFound = database.find(keySlot(key), key, 0, key.length, ports.clock.wallMs());
+    keyspace.expiredKeys = expiredKeys;
+    database.touchOnFind = touchOnFind;
+    return isFound;
   }
 
   startOver(): void {
