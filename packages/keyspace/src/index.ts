@@ -59,7 +59,6 @@
 export type { HashKey } from '@slotmesh/arena';
 export { ArenaFullError, copyBytes, QUEUE_BUFFERS, writeBytes } from '@slotmesh/arena';
 export { GlobPattern, GlobPatternError, PATTERN_BYTES_MAX } from '@slotmesh/glob';
-export { PublicKeyspace as MemoryKeyspace } from './deprecated/keyspace.ts';
 export type {
   PartVisitor,
   Structure,
@@ -88,6 +87,7 @@ export {
   VALUE_BYTES_MAX,
 } from './keyspace.ts';
 export type { KeyspaceOptions } from './memory-keyspace.ts';
+export { MemoryKeyspace } from './memory-keyspace.ts';
 export type { SnapshotMemory } from './snapshot-memory.ts';
 export { HeldValue } from './snapshots/held-value.ts';
 export { TYPE_NAMES, ValueKind } from './value-kind.ts';

@@ -16,6 +16,7 @@ import {
   type Snapshot,
   type SnapshotVisitor,
 } from './keyspace.ts';
+import { RetiredMembers } from './retired-members.ts';
 import type { Shared } from './shared.ts';
 import { CELL_BYTES } from './slot-index/index-page.ts';
 import { memoryBySlot } from './slot-memory.ts';
@@ -29,7 +30,7 @@ const CACHED_BYTES = 4 * 1024 * 1024;
 /** This many keys are deleted in less time than a new store takes. */
 const FEW_KEYS = 128;
 
-export class MemoryDatabase implements Database {
+export class MemoryDatabase extends RetiredMembers implements Database {
   foundKind: ValueKind = ValueKind.string;
   foundBytes: Uint8Array = NO_BYTES;
   foundView: DataView | null = null;
@@ -54,6 +55,7 @@ export class MemoryDatabase implements Database {
   #isFoundOld = false;
 
   constructor(number: number, slotCount: number, shared: Shared) {
+    super();
     this.#number = number;
     this.#slotCount = slotCount;
     this.#shared = shared;

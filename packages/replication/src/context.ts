@@ -10,7 +10,10 @@ import type {
 } from './contract.ts';
 import { History } from './history.ts';
 
-const NOWHERE: EffectSink<ReplicationEffect> = { push: () => 0 };
+/** Only `Waits` pushes `waitDone`. */
+type Effect = Exclude<ReplicationEffect, { kind: 'waitDone' }>;
+
+const NOWHERE: EffectSink<Effect> = { push: () => 0 };
 
 export class Context {
   readonly random: Random;
@@ -21,7 +24,7 @@ export class Context {
   isPrimary = true;
   /** Null unless the shard has durable writes. */
   membership: Membership | null = null;
-  #effects: EffectSink<ReplicationEffect> = NOWHERE;
+  #effects: EffectSink<Effect> = NOWHERE;
 
   constructor(options: ReplicationOptions, random: Random, nowMs: Millis) {
     this.options = options;
@@ -30,7 +33,7 @@ export class Context {
     this.history = new History(random, options.logBuffers, options.stampId);
   }
 
-  begin(nowMs: Millis, effects: EffectSink<ReplicationEffect>): void {
+  begin(nowMs: Millis, effects: EffectSink<Effect>): void {
     this.nowMs = nowMs;
     this.#effects = effects;
   }
@@ -39,7 +42,7 @@ export class Context {
     this.#effects = NOWHERE;
   }
 
-  push(effect: ReplicationEffect): void {
+  push(effect: Effect): void {
     this.#effects.push(effect);
   }
 

@@ -114,7 +114,16 @@ export type ReplicationInput =
    * The next command or transaction of the stream cannot be applied; call `applied` for those before it first. The replica stalls.
    * `isTorn`: a part of it has changed the data set, which belongs to no offset then.
    */
-  | { readonly kind: 'applyFailed'; readonly reason: string; readonly isTorn: boolean };
+  | { readonly kind: 'applyFailed'; readonly reason: string; readonly isTorn: boolean }
+  /** Deprecated, like `waitCancelled`: use `countAcked` and `requestAcks`. A `timeoutMs` of 0 means no limit. */
+  | {
+      readonly kind: 'wait';
+      readonly waiter: number;
+      readonly offset: number;
+      readonly count: number;
+      readonly timeoutMs: number;
+    }
+  | { readonly kind: 'waitCancelled'; readonly waiter: number };
 
 /** The effects, to be carried out in order. */
 export type ReplicationEffect =
@@ -169,7 +178,14 @@ export type ReplicationEffect =
   | { readonly kind: 'apply'; readonly bytes: Uint8Array }
   /** The stream has ended: discard an incomplete command or transaction. */
   | { readonly kind: 'streamEnd' }
-  | { readonly kind: 'notice'; readonly notice: ReplicationNotice };
+  | { readonly kind: 'notice'; readonly notice: ReplicationNotice }
+  /** Only answers the deprecated input `wait`. */
+  | {
+      readonly kind: 'waitDone';
+      readonly waiter: number;
+      readonly count: number;
+      readonly reason: 'acked' | 'timeout' | 'demoted';
+    };
 
 /** Why a replica was dropped. */
 export type ReplicaDrop =

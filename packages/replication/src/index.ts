@@ -58,6 +58,8 @@ export type {
   PartialRefusal,
   PrimaryAddress,
   ReplicaDrop,
+  ReplicationEffect,
+  ReplicationInput,
   ReplicationNotice,
   ReplicationOptions,
   SavedHistory,
@@ -65,8 +67,6 @@ export type {
 } from './contract.ts';
 export {
   PublicReplication as Replication,
-  type ReplicationEffect,
-  type ReplicationInput,
   type WaitEnd,
 } from './deprecated/replication.ts';
 export type { LinkFacts, ReplicaFacts, ReplicationFacts } from './facts.ts';

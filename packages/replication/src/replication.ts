@@ -24,6 +24,7 @@ import { PrimaryLink } from './primary-link.ts';
 import { PrimarySide } from './primary-side.ts';
 import type { Replica } from './replica.ts';
 import { NO_ID } from './replication-id.ts';
+import { Waits } from './waits.ts';
 
 const LOAD_FAILED = 'the snapshot cannot be loaded';
 
@@ -51,6 +52,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   readonly #link: PrimaryLink;
   /** The history of a replica that was restarted: nothing was written since. */
   #isRestored = false;
+  #waits: Waits | null = null;
 
   constructor({ options, random, nowMs, saved, startsAsReplica }: ReplicationParts) {
     const context = new Context(options, random, nowMs);
@@ -111,6 +113,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     this.#take(input);
     this.#forgetRemoved();
     this.#context.end();
+    this.#waits?.settle(nowMs, effects);
   }
 
   #take(input: ReplicationInput): void {
@@ -181,6 +184,13 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
       case 'applyFailed':
         link.applyFailed(input.reason, input.isTorn);
         break;
+      case 'wait':
+        this.#waits ??= new Waits(this);
+        this.#waits.add(this.#context.nowMs, input);
+        break;
+      case 'waitCancelled':
+        this.#waits?.cancel(input.waiter);
+        break;
       default:
         unreachable(input);
     }
@@ -193,6 +203,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     this.#side.settle();
     this.#forgetRemoved();
     this.#context.end();
+    this.#waits?.settle(nowMs, effects);
   }
 
   #forgetRemoved(): void {
@@ -274,7 +285,12 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   }
 
   /** Handles REPLCONF ACK without going through `command`. */
-  ack(nowMs: Millis, client: number, offset: number, effects: EffectSink<ReplicationEffect>): void {
+  ack(
+    nowMs: Millis,
+    client: number,
+    offset: number,
+    effects: EffectSink<Exclude<ReplicationEffect, { kind: 'waitDone' }>>,
+  ): void {
     this.#context.begin(nowMs, effects);
     this.#side.ack(client, offset);
     this.#forgetRemoved();

@@ -45,3 +45,8 @@ it('counts the machine of a server as an instance, but not as one of a subclass'
   expect([machine instanceof Replication, machine instanceof Mine]).toEqual([true, false]);
   expect(new Solo({}, null, false, Mine).machine).toBeInstanceOf(Mine);
 });
+
+it('takes a wait at the machine of a server too', () => {
+  const wait = { kind: 'wait', waiter: 7, offset: 0, count: 0, timeoutMs: 0 } as const;
+  expect(new Solo().step(wait)).toEqual(['waitDone 7 0 acked']);
+});

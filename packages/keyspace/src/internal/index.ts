@@ -1,3 +1,3 @@
-// For the other packages of slotmesh: the root exports these names with adapters for earlier releases. This entry may change in any release.
+// For the other packages of slotmesh. This entry may change in any release.
 
 export { MemoryKeyspace } from '../memory-keyspace.ts';

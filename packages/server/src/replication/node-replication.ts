@@ -282,6 +282,8 @@ export class NodeReplication implements ReplicationPort, Stage {
       case 'notice':
         this.#noticed(effect.notice);
         break;
+      case 'waitDone': // Answers an input that the server never gives.
+        break;
       default:
         this.#upstream.carryOut(effect);
     }
