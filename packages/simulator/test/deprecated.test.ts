@@ -1,7 +1,7 @@
 // The simulator as a program for fbea207 uses it, and the files that releases wrote.
 
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { decode } from '@msgpack/msgpack';
@@ -66,7 +66,19 @@ it('writes and replays a trace on the command line', () => {
     run('--seed 1 --nodes 1 --node-timeout 100 --faulty-ms 0 --quiet --trace run').status,
   ).toBe(0);
   expect(run('--replay run --brief').stdout).toMatch(/~ phase.*as recorded/s);
+  writeFileSync(`${directory.path}/wrong`, traceOf(1, 2));
+  expect(run('--replay wrong --quiet')).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('ANOTHER RUN'),
+  });
   expect(run('--replay missing').status).toBe(2);
+});
+
+it('knows a trace of another version', () => {
+  expect(replay(released('139cf5d6/run.trace'))).toMatchObject({
+    isOfOtherVersion: true,
+    thrown: null,
+  });
 });
 
 it('reads a trace of fbea207, and names the successor of its replay', () => {

@@ -1,6 +1,7 @@
 // Repeats the run of a trace from the options in its head, and compares every record.
 
 import type { SimulationOptions } from '../options.ts';
+import { VERSION } from '../process/version.ts';
 import { TraceError } from './errors.ts';
 import { PublicSimulation } from './runs.ts';
 import { TraceReader } from './trace-reader.ts';
@@ -23,6 +24,8 @@ export interface ReplayResult {
   readonly recordedHash: string;
   /** Null: all records are the same. */
   readonly divergence: Divergence | null;
+  /** Another version wrote the trace. Its server differs, so a divergence is no fault. */
+  readonly isOfOtherVersion?: boolean;
   /** An error with which the run has ended; null if there is none. */
   readonly thrown: unknown;
 }
@@ -61,6 +64,7 @@ export function replay(bytes: Uint8Array, log?: TraceSink): ReplayResult {
     hash,
     recordedHash: reader.end?.hash ?? '',
     divergence,
+    isOfOtherVersion: reader.writtenBy !== VERSION,
     thrown: failure?.stack ? new Error(failure.message) : null,
   };
 }

@@ -1,5 +1,5 @@
-// The format of a trace: a stream of MessagePack values. First the word that says what it is, then the version and the
-// run's options, then items, the last of which says that the run was written to its end.
+// The format of a trace: a stream of MessagePack values. First the word that says what it is, then the format's version, the
+// run's options and the simulator's version, then items, the last of which says that the run was written to its end.
 //
 // A record is packed by its shape: an object becomes a list of its values behind the number of its shape (the names of
 // its fields, and its `kind`). Shapes, node ids and sets of slots are told once, in items of their own before the first

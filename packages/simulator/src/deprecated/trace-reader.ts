@@ -48,6 +48,8 @@ const KINDS: ReadonlySet<unknown> = new Set<TraceRecord['kind']>([
 export class TraceReader {
   /** As the writer was given them; not checked. */
   readonly options: unknown;
+  /** The version of the simulator that wrote the trace. Null up to 0.4.0. */
+  readonly writtenBy: string | null;
   readonly #items: Generator<unknown, void, unknown>;
   readonly #shared: (string | SlotSet)[] = [];
   readonly #shapes: Shape[] = [];
@@ -66,6 +68,7 @@ export class TraceReader {
       throw new TraceError('VERSION', message);
     }
     this.options = version[1];
+    this.writtenBy = version.length > 2 ? textOf(version[2]) : null;
   }
 
   /** What the end says; null as long as {@link records} has not come to it. */

@@ -4,6 +4,7 @@ import { encode } from '@msgpack/msgpack';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { assert } from '@slotmesh/machine';
 import { getOrAdd } from '../collections.ts';
+import { VERSION } from '../process/version.ts';
 import { Item, TRACE_MAGIC, TRACE_VERSION } from './trace-format.ts';
 import type { TraceRecord, TraceSink } from './trace-sink.ts';
 
@@ -27,7 +28,7 @@ export class TraceWriter implements TraceSink {
   constructor(parts: TraceWriterParts) {
     this.#write = parts.write;
     this.#put(TRACE_MAGIC);
-    this.#put([TRACE_VERSION, parts.options]);
+    this.#put([TRACE_VERSION, parts.options, VERSION]);
   }
 
   record(record: TraceRecord): void {

@@ -23,7 +23,7 @@ export function writeTrace(name: string, options: SimulationOptions): void {
   write(Buffer.concat(pieces));
 }
 
-/** Returns whether the run is still the same. Throws UsageError if the file is no trace of these rules. */
+/** Returns whether the run is still the same, or has played to its end if another version recorded it. Throws UsageError if the file is no trace of these rules. */
 export function replayTrace({ output, given }: Context, name: string): boolean {
   const names = new NodeNames();
   const record = (one: TraceRecord): void => {
@@ -39,6 +39,14 @@ export function replayTrace({ output, given }: Context, name: string): boolean {
   }
   const { records, simulatedMs, hash, recordedHash, divergence } = result;
   output.print('', `${records} records, ${(simulatedMs / 1000).toFixed(1)} simulated seconds`);
+  if (result.isOfOtherVersion && (divergence !== null || hash !== recordedHash)) {
+    const place = divergence === null ? 'in its hash' : `from record ${divergence.record}`;
+    output.print(
+      `Another version wrote this trace, and the server has changed: the run differs ${place}.`,
+    );
+    if (result.thrown !== null) output.print(`The run has ended with ${result.thrown}`);
+    return result.thrown === null;
+  }
   if (divergence !== null) {
     output.print(`ANOTHER RUN from record ${divergence.record}: ${divergence.message}`);
     return false;
