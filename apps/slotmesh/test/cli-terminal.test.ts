@@ -56,6 +56,13 @@ it('keeps a history between runs, without passwords', async () => {
   expect(readFileSync(path, 'utf8')).toBe('ping\n'.repeat(HISTORY_LINES_MAX));
 });
 
+it('continues a history that lacks its last line end', async () => {
+  const path = join(directory.path, 'edited');
+  writeFileSync(path, 'get a');
+  await type(path, 'get b\r');
+  expect(readFileSync(path, 'utf8')).toBe('get a\nget b\n');
+});
+
 it('warns once if the history cannot be saved', async () => {
   expect(await type(join(directory.path, 'no', 'folder'), 'ping\r', 'time\r')).toMatchObject({
     lines: ['ping', 'time'],

@@ -1,8 +1,10 @@
 // `slotmesh cli` beside redis-cli: both ask the same server.
 
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort } from '../../../scripts/testing/ports.ts';
+import fc from 'fast-check';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { describeWithRedis, runTool } from '../../../scripts/testing/real-redis.ts';
 import { startCluster, startServer, type TestServer } from '../src/testing/index.ts';
 
@@ -38,6 +40,34 @@ describeWithRedis('slotmesh cli', () => {
       const ours = await pipe(commands, `${CLI} ${options} ${form}`);
       expect(ours.stdout.replaceAll('\n\n', '\n')).toBe(theirs.stdout.replaceAll('\n\n', '\n'));
     }
+  });
+
+  it('stores the same bytes as redis-cli from a file', async () => {
+    const directory = temporaryDirectory();
+    onTestFinished(directory.remove);
+    const unit = fc.constantFrom(
+      ...'"\'\\ \t\r\v\fanxX4\xe9\xa0',
+      '\\x4a',
+      '\xe3\x80\x80',
+      '\xe2\x80\xa8',
+    );
+    const word = fc.tuple(fc.constantFrom('', '"', "'"), fc.string({ unit }));
+    const lines = fc
+      .sample(word, 500)
+      .map(([mark, text], i) => `RPUSH line:${i} ${mark}${text}${mark}\n`);
+    const file = `${directory.path}/commands`;
+    writeFileSync(file, lines.join(''), 'latin1');
+    const storedBy = async (program: string) => {
+      await runTool('sh', ['-c', `${program} -p ${server.port} < '${file}'`]);
+      const digest =
+        "return redis.sha1hex(cmsgpack.pack(redis.call('LPOP', KEYS[1], 99) or error('none')))";
+      return Promise.all(
+        lines.map((_, i) => server.call('EVAL', digest, 1, `line:${i}`).catch(() => null)),
+      );
+    };
+    const [theirs, ours] = [await storedBy('redis-cli'), await storedBy(CLI)];
+    expect(theirs.filter((one) => one !== null).length).toBeGreaterThan(200);
+    expect(lines.filter((_, i) => theirs[i] !== null && theirs[i] !== ours[i])).toEqual([]);
   });
 
   it.each([

@@ -59,3 +59,10 @@ test('a repeated name keeps its first position and its last value', () => {
   });
   fc.assert(property);
 });
+
+test('names a byte order mark, and keeps one in a string', () => {
+  expect(() => canonical('\ufeff{}')).toThrow(
+    'expected value at line 1 column 1: remove the byte order mark',
+  );
+  expect(canonical('"\ufeff"')).toBe('"\ufeff"');
+});

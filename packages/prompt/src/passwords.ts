@@ -15,7 +15,9 @@ const WITH_PASSWORD = [
 
 /** Whether a line may contain a password for a server. It may begin with a count, and may have a quote that is not closed. */
 export function mayHavePassword(line: string): boolean {
-  const words = wordsOf(line) ?? wordsOf(line.replace(/["']/g, '')) ?? [];
+  // A wide space in place of a plain one is such a typing error.
+  const plain = line.replace(/\s/g, ' ');
+  const words = wordsOf(plain) ?? wordsOf(plain.replace(/["']/g, '')) ?? [];
   const text = words.map(capitalsOf).join(' ').replace(/^\d+ /, '');
   return WITH_PASSWORD.some((pattern) => pattern.test(text));
 }

@@ -1,6 +1,10 @@
 // A line of input as redis-cli reads it: words, some of them quoted.
 
-import { concatBytes } from '@slotmesh/resp/internal';
+import { isSpace } from '@slotmesh/resp';
+
+const DOUBLE_QUOTE = 0x22;
+const SINGLE_QUOTE = 0x27;
+const BACKSLASH = 0x5c;
 
 const ESCAPES: Readonly<Record<string, number>> = { n: 10, r: 13, t: 9, b: 8, a: 7 };
 
@@ -15,38 +19,71 @@ const NAMES: ReadonlyMap<number, string> = new Map([
 ]);
 
 /**
- * The words of a line, as bytes. In double quotes \n, \r, \t, \b, \a and \xHH stand for a byte, in single quotes only \' does. Null if a quote is not
- * closed, or if no space follows it.
+ * The words of a line, as bytes. Only the white space of ASCII separates them. In double quotes \n, \r, \t, \b, \a and \xHH stand for a
+ * byte, in single quotes only \' does. Null if a quote is not closed, or if no space follows it.
+ *
+ * A line that redis-cli accepts is read as there. In any other line only the start of a word opens a quote, so `{"a":1}` is a word.
  */
-export function wordsOf(line: string): Uint8Array[] | null {
+export function wordsOf(line: string | Uint8Array): Uint8Array[] | null {
+  const bytes = typeof line === 'string' ? new TextEncoder().encode(line) : line;
+  // An editor may have put a byte order mark before the first command of a file.
+  const hasMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
+  const rest = bytes.subarray(hasMark ? 3 : 0);
+  return split(rest, 'redis-cli') ?? split(rest, 'lenient');
+}
+
+type Rules = 'redis-cli' | 'lenient';
+
+function split(line: Uint8Array, rules: Rules): Uint8Array[] | null {
   const words: Uint8Array[] = [];
-  let rest = line.trimStart();
-  while (rest !== '') {
-    const quoted = /^"((?:[^"\\]|\\.)*)"|^'((?:[^'\\]|\\.)*)'/s.exec(rest);
-    const length = quoted?.[0].length ?? rest.search(/\s|$/);
-    if (quoted === null && /^["']/.test(rest)) return null;
-    if (!/^(\s|$)/.test(rest.slice(length))) return null;
-    words.push(
-      quoted?.[1] === undefined
-        ? encode(quoted?.[2].replaceAll("\\'", "'") ?? rest.slice(0, length))
-        : unescapeBytes(quoted[1]),
-    );
-    rest = rest.slice(length).trimStart();
+  for (let at = 0; at < line.length; at++) {
+    if (isSpace(line[at])) continue;
+    const start = at;
+    for (; at < line.length && !endsWord(line[at]); at++) {
+      if (isQuote(line[at]) && (at === start || rules === 'redis-cli')) break;
+    }
+    const open = at;
+    if (isQuote(line[open])) {
+      at = closingQuote(line, open, rules) + 1;
+      if (at === 0 || (at < line.length && !isSpace(line[at]))) return null;
+    }
+    const word = new Uint8Array(line.subarray(start, at));
+    words.push(at === open ? word : unquote(word, open - start));
   }
   return words;
 }
 
-function unescapeBytes(text: string): Uint8Array {
-  const parts = text.split(/(\\x[0-9a-f]{2}|\\.)/isu).map((part, i) => {
-    if (i % 2 === 0) return encode(part);
-    const byte = part.length === 4 ? Number.parseInt(part.slice(2), 16) : ESCAPES[part[1]];
-    return byte === undefined ? encode(part.slice(1)) : [byte];
-  });
-  return concatBytes(parts);
+const isQuote = (byte: number): boolean => byte === DOUBLE_QUOTE || byte === SINGLE_QUOTE;
+
+/** A vertical tab and a form feed are skipped between words, but do not end one. */
+const endsWord = (byte: number): boolean => isSpace(byte) && byte !== 0x0b && byte !== 0x0c;
+
+/** -1 if there is none. For redis-cli, the last quote of `'a\\'` is escaped. */
+function closingQuote(line: Uint8Array, open: number, rules: Rules): number {
+  const mark = line[open];
+  const escapesAny = mark === DOUBLE_QUOTE || rules === 'lenient';
+  for (let at = open + 1; at < line.length; at++) {
+    if (line[at] === mark) return at;
+    if (line[at] === BACKSLASH && (escapesAny || line[at + 1] === mark)) at++;
+  }
+  return -1;
 }
 
-function encode(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
+/** Removes the quotes at `open` and at the end, and replaces the escapes between them. Overwrites `word`. */
+function unquote(word: Uint8Array, open: number): Uint8Array {
+  const [mark, close] = [word[open], word.length - 1];
+  let length = open;
+  for (let at = open + 1; at < close; at++) {
+    let byte = word[at];
+    if (byte === BACKSLASH && mark === DOUBLE_QUOTE) {
+      const text = String.fromCharCode(word[at + 1], word[at + 2], word[at + 3]);
+      const isHex = /^x[\da-fA-F]{2}/.test(text);
+      byte = isHex ? Number.parseInt(text.slice(1), 16) : (ESCAPES[text[0]] ?? word[at + 1]);
+      at += isHex ? 3 : 1;
+    } else if (byte === BACKSLASH && word[at + 1] === mark && at + 1 < close) byte = word[++at];
+    word[length++] = byte;
+  }
+  return word.slice(0, length);
 }
 
 export function capitalsOf(word: Uint8Array): string {

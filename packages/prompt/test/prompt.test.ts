@@ -16,6 +16,20 @@ it('reads the words of a line with their quotes', () => {
   for (const line of ['GET "a', "GET 'a", 'GET "a"b']) expect(wordsOf(line)).toBeNull();
 });
 
+it.each([
+  ['緑\u3000茶 1\u00a0200 a\fb', ['緑\u3000茶', '1\u00a0200', 'a\fb']],
+  ['\ufeffGET \ufeffa\r', ['GET', '\ufeffa']],
+  ['name="a b" "" "\\X41\\x4"', ['name=a b', '', 'X41x4']],
+  [`{"a":1} it's "a b"`, ['{"a":1}', "it's", 'a b']],
+  ["'a\\\\'", ['a\\\\']],
+])('splits %j', (line, words) => {
+  expect(wordsOf(line)?.map((word) => Buffer.from(word).toString())).toEqual(words);
+});
+
+it.each(['"', "'"])('reads 10 MB between two %s', (mark) => {
+  expect(wordsOf(mark + 'x'.repeat(1e7) + mark)?.map(({ length }) => length)).toEqual([1e7]);
+});
+
 it('reads back any bytes that it has quoted', () => {
   const readsBack = (bytes: Uint8Array) => void expect(wordsOf(quote(bytes))).toEqual([bytes]);
   fc.assert(fc.property(fc.uint8Array({ size: 'medium' }), readsBack), { seed: 1 });
@@ -69,6 +83,8 @@ it('has help for every command and group', () => {
 it('finds passwords, also in wrong commands', () => {
   const secret = [
     ...['auth s', ' 2  "AUTH" u s', 'auth "s', '"\\x61uth" s', 'hello 3 setname n auth u s'],
+    'config set\u00a0requirepass s',
+    'acl\u3000setuser u >s',
     ...['acl setuser u >s', 'acl setusr u >s', 'migrate h 1 k 0 5 auth2 u s'],
     ...['config set hz 5 requirepass s', 'config set primaryauth s', 'connect redis://:s@h'],
   ];

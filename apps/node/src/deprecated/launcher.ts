@@ -89,7 +89,7 @@ function portsOf({ primaries, replicas, port }: Shape): number[] {
 function chooseShape(directory: string, given: Record<string, string>, reset: boolean): Shape {
   const file = join(directory, 'cluster.json');
   const found: Shape | null = existsSync(file)
-    ? { replicas: 0, ...JSON.parse(readFileSync(file, 'utf8')) }
+    ? { replicas: 0, ...JSON.parse(new TextDecoder().decode(readFileSync(file))) }
     : null;
   const shape = { ...((!reset && found) || DEFAULT_SHAPE) };
   for (const [name, text] of Object.entries(given) as [keyof Shape, string][]) {

@@ -34,7 +34,10 @@ export class HistoryFile {
     let kept: string[] = [];
     this.#use((path) => {
       appendFileSync(path, '', { mode: 0o600 });
-      const lines = readFileSync(path, 'utf8').split(/\r?\n/).filter(Boolean);
+      const text = new TextDecoder().decode(readFileSync(path));
+      // An editor may have dropped the last line end.
+      if (text !== '' && !text.endsWith('\n')) appendFileSync(path, '\n');
+      const lines = text.split(/\r?\n/).filter(Boolean);
       kept = lines.slice(-HISTORY_LINES_MAX);
       if (lines.length > 2 * HISTORY_LINES_MAX) writeFileSync(path, `${kept.join('\n')}\n`);
     });

@@ -22,7 +22,7 @@ connect HOST PORT  changes the server, and keeps the login
 clear              clears the screen
 quit, exit         ends the program, as Ctrl-D does`;
 
-export function parseLine(text: string): Line {
+export function parseLine(text: string | Uint8Array): Line {
   const words = wordsOf(text);
   if (words === null) return wrong('a quote is not closed, or no space follows it');
   if (words.length === 0) return { kind: 'empty' };

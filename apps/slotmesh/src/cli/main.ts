@@ -2,7 +2,6 @@
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createInterface } from 'node:readline/promises';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConnectionError, OptionError, printable, withLoginAdvice } from '@slotmesh/connect';
@@ -11,6 +10,7 @@ import { CommandDecoder, ProtocolError, Push, type Reply, ReplyError } from '@sl
 import { UsageError } from '../errors.ts';
 import { VERSION } from '../process/version.ts';
 import { CliClient, type Command, wordAt } from './client.ts';
+import { linesOf } from './command-file.ts';
 import { formatReply } from './format.ts';
 import { HistoryFile, historyPath } from './history.ts';
 import { helpOf, type Line, parseLine } from './line.ts';
@@ -147,11 +147,8 @@ class Cli {
   }
 
   async #readLines(): Promise<void> {
-    const lines = createInterface({ input: process.stdin });
-    try {
-      for await (const line of lines) if ((await this.#runLine(line)) === 'quit') break;
-    } finally {
-      lines.close();
+    for await (const line of linesOf(process.stdin)) {
+      if ((await this.#runLine(line)) === 'quit') break;
     }
   }
 
@@ -168,7 +165,7 @@ class Cli {
     for await (const line of lines) if ((await this.#runLine(line).catch(report)) === 'quit') break;
   }
 
-  async #runLine(text: string): Promise<Line['kind']> {
+  async #runLine(text: string | Uint8Array): Promise<Line['kind']> {
     const line = parseLine(text);
     if (line.kind === 'command') await this.#repeat(line.words, line.repetitions);
     else if (line.kind === 'connect') await this.#client.connectTo(line.address);

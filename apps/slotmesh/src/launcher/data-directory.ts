@@ -86,7 +86,8 @@ export class DataDirectory {
     const path = join(this.path, name);
     let text: string;
     try {
-      text = readFileSync(path, 'utf8');
+      // The decoder drops the byte order mark of an editor.
+      text = new TextDecoder().decode(readFileSync(path));
     } catch (error) {
       if (errorCode(error) === 'ENOENT') return null;
       throw new UsageError(`cannot read ${path}: ${errorText(error)}`);

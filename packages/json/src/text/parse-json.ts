@@ -31,6 +31,7 @@ export interface Json {
 }
 
 const END = -1;
+const BYTE_ORDER_MARK: readonly number[] = [0xef, 0xbb, 0xbf];
 const KEPT_NAMES_MAX = 4096;
 
 /** Commands share one list of names, to save an allocation. */
@@ -319,7 +320,10 @@ class Parser {
     let line = 1;
     for (let i = 0; i < read.length; i++) if (read[i] === 0x0a) line++;
     const column = read.length - read.lastIndexOf(0x0a) - 1;
-    throw new CommandError(`${problem} at line ${line} column ${column}`);
+    // The mark is invisible, so RedisJSON's words alone would not help.
+    const isMark = BYTE_ORDER_MARK.every((byte, i) => this.#input[at + i] === byte);
+    const advice = isMark ? ': remove the byte order mark (BOM)' : '';
+    throw new CommandError(`${problem} at line ${line} column ${column}${advice}`);
   }
 }
 
