@@ -61,6 +61,8 @@ export interface CompileOptions {
    * strings. All but the first of them compile several times as fast, but V8 optimizes shared code less well.
    */
   readonly sharesCode?: boolean;
+  /** Gets the bytes that `memoryTaken()` has counted for the compiler, and that the chunk does not keep. @internal */
+  readonly onGarbage?: (bytes: number) => void;
 }
 
 /** The memory that one program takes. */
@@ -150,12 +152,13 @@ export class Lua {
     source: string,
     chunkName: string,
     isPausable: boolean,
-    { isLibrary = false, sharesCode = false }: CompileOptions = {},
+    { isLibrary = false, sharesCode = false, onGarbage }: CompileOptions = {},
   ): LuaFunction {
     return compileChunk(source, {
       chunkName: chunkNameOf(chunkName),
       isPausable,
       isLibrary,
+      onGarbage,
       globals: this.globals,
       changing: this.#changing,
       codeCache: sharesCode ? this.#codeCache : null,

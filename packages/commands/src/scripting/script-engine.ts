@@ -46,6 +46,8 @@ export class ScriptEngine {
   readonly #latest = new Map<Lua, { code: string; main: LuaFunction; bytes: number }>();
   /** What the compiler would have taken for the library that is loading. */
   #reusedBytes = 0;
+  /** What it has taken only while it ran. */
+  #garbageBytes = 0;
   #loadEndUs = 0;
 
   constructor(server: ServerState, { calls, look }: ScriptRunner, memory: ScriptMemory) {
@@ -94,13 +96,14 @@ export class ScriptEngine {
     const liveBefore = estimatedBytes > ESTIMATED_BYTES_MAX ? memory.liveBytes() : null;
     const takenBetween = memoryTaken();
     this.#reusedBytes = 0;
+    this.#garbageBytes = 0;
     const refusal = this.#load(this.functions.lua, body, limitMs);
     if (refusal !== null) return refusal;
     const functions = this.#registered.take();
     if (typeof functions === 'string') return functions;
     const bytes =
       liveBefore === null
-        ? memoryTaken() - takenBetween
+        ? memoryTaken() - takenBetween - this.#garbageBytes
         : Math.max(0, memory.liveBytes() - liveBefore);
     return { name, code, functions, heldBytes: code.length + bytes + this.#reusedBytes };
   }
@@ -142,9 +145,12 @@ export class ScriptEngine {
       return latest.main;
     }
     const takenBefore = memoryTaken();
-    const options = { isPausable: lua !== this.#check, isLibrary: true };
+    const onGarbage = (bytes: number): void => {
+      this.#garbageBytes = bytes;
+    };
+    const options = { isPausable: lua !== this.#check, isLibrary: true, onGarbage };
     const main = lua.compile(code, '@user_function', options);
-    const bytes = memoryTaken() - takenBefore;
+    const bytes = memoryTaken() - takenBefore - this.#garbageBytes;
     if (bytes <= KEPT_BYTES_MAX) this.#latest.set(lua, { code, main, bytes });
     return main;
   }

@@ -131,6 +131,25 @@ describe('libraries', () => {
     expect(usedBytes(node)).toBeLessThan(MIB);
   });
 
+  it('count without their syntax trees', () => {
+    const node = new TestNode();
+    const body =
+      "local v=redis.call('HGET',k[1],a[1]) if v and tonumber(v)>1 then redis.call('HINCRBY',k[1],a[1],-1) return {1,v} end return {0}";
+    const lines = Array.from(
+      { length: 100 },
+      (_, i) => `redis.register_function('f${i}',function(k,a) ${body} end)`,
+    );
+    const load = () =>
+      node.connect().run('FUNCTION', 'LOAD', 'REPLACE', `#!lua name=a\n${lines.join('\n')}`);
+    expect(load()).toBe('$1\r\na\r\n');
+    const bytes = usedBytes(node);
+    // Forty of them fit into a container of 256 MiB.
+    expect(bytes).toBeLessThan((32 * MIB) / 40);
+    expect(bytes).toBeGreaterThan(MIB / 2);
+    load();
+    expect(usedBytes(node) / bytes).toBeCloseTo(1, 1);
+  });
+
   it('lose their variables when those grow without end, also within one transaction', () => {
     const node = measuredNode(new TestReplication());
     const client = node.connect();

@@ -4,7 +4,7 @@ import { LuaError } from '../errors.ts';
 import { FieldName, KeyList } from '../keys.ts';
 import { traversal } from '../libraries/traversal.ts';
 import { index, indexField, setIndex } from '../runtime/access.ts';
-import { charge, requireRoom } from '../runtime/memory.ts';
+import { charge, memoryTaken, requireRoom } from '../runtime/memory.ts';
 import * as operations from '../runtime/operations.ts';
 import * as program from '../runtime/program.ts';
 import { NESTED, owners, stack, TAIL_DEPTH } from '../runtime/stack.ts';
@@ -57,6 +57,7 @@ const NAMES = Object.keys(SURROUNDINGS).join(', ');
 const CHUNK_BYTES = 3000;
 const BYTES_PER_CHARACTER = 16;
 const BYTES_PER_CODE_CHARACTER = 4;
+const KEPT_BYTES_PER_CODE_CHARACTER = 3;
 
 export interface ChunkOptions extends ChunkSurroundings {
   /** How messages name the chunk. */
@@ -65,16 +66,18 @@ export interface ChunkOptions extends ChunkSurroundings {
   readonly isPausable: boolean;
   /** The main function does not need that form. */
   readonly isLibrary: boolean;
+  readonly onGarbage?: ((bytes: number) => void) | undefined;
 }
 
 /** Throws a `LuaError` if the source is no Lua. */
 export function compileChunk(source: string, options: ChunkOptions): LuaFunction {
   requireRoom(source.length * BYTES_PER_CHARACTER);
   charge(CHUNK_BYTES + source.length);
+  const takenBefore = memoryTaken();
   // The C compiler counts the functions of the host that wait as levels too.
   const body = parse(source, options.chunkName, stack[NESTED]);
   try {
-    return generate(body, options);
+    return generate(body, memoryTaken() - takenBefore, options);
   } catch (error) {
     // Thousands of operators in a row lie in each other in the tree, and JavaScript's stack ends somewhere.
     if (!(error instanceof RangeError)) throw error;
@@ -82,7 +85,8 @@ export function compileChunk(source: string, options: ChunkOptions): LuaFunction
   }
 }
 
-function generate(body: FunctionBody, options: ChunkOptions): LuaFunction {
+function generate(body: FunctionBody, treeBytes: number, options: ChunkOptions): LuaFunction {
+  const takenBefore = memoryTaken();
   const parts = new ChunkParts(options.chunkName, options);
   const { isPausable, isLibrary } = options;
   const main =
@@ -97,6 +101,12 @@ function generate(body: FunctionBody, options: ChunkOptions): LuaFunction {
   const declarations = [surroundings, ...names, ...lists, ...constants, ...parts.functions];
   const code = `'use strict';\nconst ${declarations.join(', ')};\nreturn ${main};`;
   requireRoom(code.length * BYTES_PER_CODE_CHARACTER);
+  // The syntax tree is garbage from here on. Code with few sites, such as a table of literals, keeps more than its sites have counted.
+  const uncountedBytes = Math.max(
+    0,
+    code.length * KEPT_BYTES_PER_CODE_CHARACTER - (memoryTaken() - takenBefore),
+  );
+  options.onGarbage?.(Math.max(0, treeBytes - uncountedBytes));
   const make = options.codeCache?.factoryOf(code) ?? factoryOf(code);
   return make(SURROUNDINGS, parts.sites, new KeyList([], true), options.globals, parts.constants);
 }
