@@ -16,6 +16,11 @@ declare const WebAssembly: Wasm | undefined;
 /** Undefined if the runtime has no WebAssembly, or has refused its memory once: each reserves several GB of address space. */
 let wasm: Wasm | undefined = typeof WebAssembly === 'undefined' ? undefined : WebAssembly;
 
+/** Takes all further buffers from the C library. */
+export function avoidWasmBuffers(): void {
+  wasm = undefined;
+}
+
 /** An ordinary buffer of at least `bytes`. The OS provides each page when it is first written. */
 export function mappedBuffer(bytes: number): ArrayBuffer {
   if (wasm !== undefined && bytes < MAPPED_BYTES_MIN) {

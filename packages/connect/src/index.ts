@@ -13,6 +13,7 @@
  */
 
 export type { TlsClient } from '@slotmesh/io';
+export { printable } from '@slotmesh/io/internal';
 export {
   type Address,
   type Endpoint,
@@ -29,6 +30,5 @@ export {
 export { ConnectionError, OptionError, withLoginAdvice } from './errors.ts';
 export { type Flags, type FlagValues, parseFlags } from './flags.ts';
 export { readPasswordFile } from './password-file.ts';
-export { printable } from './printable.ts';
 export { openSocket, ServerConnection } from './server-connection.ts';
 export { createTlsClient, type TlsSettings } from './tls.ts';

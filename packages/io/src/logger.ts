@@ -2,6 +2,7 @@
 // read the rest, so the form is theirs to keep.
 
 import { appendFileSync, fstatSync, writeSync } from 'node:fs';
+import { printable } from './printable.ts';
 
 /** How much a line matters. The log of a program begins at one of these levels. */
 export type LogLevel = 'debug' | 'verbose' | 'notice' | 'warning';
@@ -50,8 +51,8 @@ export class Logger {
     const rank = LEVELS.indexOf(level);
     if (rank < LEVELS.indexOf(this.#options.level())) return;
     const { processId, role, write, now } = this.#options;
-    // A name from outside must not begin a line of its own.
-    const text = message.slice(0, MESSAGE_LENGTH_MAX).replaceAll(/[\r\n]/g, ' ');
+    // A name from outside must not begin a line of its own, nor control the terminal that shows the log.
+    const text = printable(message.slice(0, MESSAGE_LENGTH_MAX).replaceAll(/[\r\n]/g, ' '));
     write(`${processId}:${role()} ${timestamp(now?.() ?? new Date())} ${MARKS[rank]} ${text}\n`);
   }
 

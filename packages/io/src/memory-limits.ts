@@ -1,5 +1,6 @@
 // How much working memory this process can afford, from the limits of V8's heap and of its container.
 
+import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
@@ -8,6 +9,10 @@ const MIB = 1024 * 1024;
 const HEAP_SHARE = 1 / 2;
 /** The rest is for the data. */
 const CONTAINER_SHARE = 1 / 4;
+/** For queued commands, which take as much again when they become data. */
+const QUEUE_SHARE = 3 / 8;
+/** EXEC also takes heap for some commands, so the heap still limits a queue. */
+const QUEUE_WEIGHT_MIN = 1 / 4;
 /** V8 reports one limit for both generations. By default the old one has at least this share of it. */
 const OLD_GENERATION_SHARE = 3 / 4;
 
@@ -33,6 +38,20 @@ export function memoryBudgetBytes(processCount = 1): number {
 export function heapLimitBytes(): number {
   const limits = limitsOfProcess(1);
   return Math.min(oldGenerationBytes(limits), limits.containerBytes);
+}
+
+/** What a byte of a queued command counts in the budget. A queue is stored off the heap, so mainly the container limits it. */
+export function queueWeight(limits: MemoryLimits = limitsOfProcess(1)): number {
+  return Math.max(QUEUE_WEIGHT_MIN, budgetWithin(limits) / (limits.containerBytes * QUEUE_SHARE));
+}
+
+/** Whether `ulimit -v` or systemd's `LimitAS` is in force. False on systems without /proc. */
+export function isAddressSpaceLimited(): boolean {
+  try {
+    return /^Max address space +\d/m.test(readFileSync('/proc/self/limits', 'utf8'));
+  } catch {
+    return false;
+  }
 }
 
 function limitsOfProcess(processCount: number): MemoryLimits {

@@ -23,11 +23,13 @@ describe('Logger', () => {
     log.debug('three');
     log.verbose('four');
     log.warning('five\r\nand 6:M its forgery');
+    log.warning('\x1b[2J\0\x9b\u202e\t緑');
     expect(lines).toEqual([
       '42:C 05 Nov 2026 06:07:08.009 * one\n',
       '42:S 05 Nov 2026 06:07:08.009 . three\n',
       '42:S 05 Nov 2026 06:07:08.009 - four\n',
       '42:S 05 Nov 2026 06:07:08.009 # five  and 6:M its forgery\n',
+      '42:S 05 Nov 2026 06:07:08.009 # \\x1b[2J\\x00\\u009b\\u202e\t緑\n',
     ]);
   });
 

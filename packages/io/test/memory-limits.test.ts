@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { budgetWithin } from '../src/memory-limits.ts';
+import { budgetWithin, queueWeight } from '../src/memory-limits.ts';
 
 const MIB = 1024 * 1024;
 
@@ -19,3 +19,16 @@ it.each([
   const limits = { heapBytes: heapMib * MIB, containerBytes: containerMib * MIB, options };
   expect(budgetWithin(limits)).toBe(budgetMib * MIB);
 });
+
+it.each([
+  [256, 96],
+  [512, 192],
+  [32_768, 256],
+])(
+  'has room in a container of %i MiB with a small heap for queues of %i MiB',
+  (containerMib, queueMib) => {
+    const options = '--max-old-space-size=128';
+    const limits = { heapBytes: 256 * MIB, containerBytes: containerMib * MIB, options };
+    expect(budgetWithin(limits) / queueWeight(limits) / MIB).toBeCloseTo(queueMib);
+  },
+);

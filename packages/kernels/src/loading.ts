@@ -41,6 +41,11 @@ export function withoutKernels<Result>(run: () => Result): Result {
   }
 }
 
+/** Keeps the module from being loaded. */
+export function avoidKernels(): void {
+  kernels ??= null;
+}
+
 function load(): Kernels | null {
   const code = Uint8Array.from(MODULE_HEX.match(/\w\w/g)!, (byte) => Number.parseInt(byte, 16));
   const pages = Math.ceil(MEMORY_BYTES / PAGE_BYTES);

@@ -42,6 +42,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
     random: () => random.uint32(),
     keyspace: server.keyspace,
     memoryBudgetBytes: host.process.memoryBudgetBytes,
+    queueWeight: host.process.queueWeight,
     auth: {
       get required() {
         return users.requiresLogin;

@@ -17,6 +17,7 @@ export function guestProcess(): HostProcess {
   return {
     isGuest: true,
     memoryBudgetBytes,
+    queueWeight: whole.queueWeight,
     facts: () => whole.facts(),
     heapBytes: () => Math.max(0, whole.heapBytes() - programBytes),
     // Forcing a collection would need a flag.

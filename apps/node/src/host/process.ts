@@ -4,7 +4,9 @@ import { readFileSync } from 'node:fs';
 import { arch, machine, release, totalmem, type } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { spareAddressSpace } from '@slotmesh/commands/internal';
 import { memoryBudgetBytes } from '@slotmesh/io';
+import { isAddressSpaceLimited, queueWeight } from '@slotmesh/io/internal';
 import type { HostProcess, ProcessFacts } from '@slotmesh/server';
 import { VERSION } from '../process/version.ts';
 import { collectGarbage, heapReport } from './garbage.ts';
@@ -33,10 +35,15 @@ interface KernelSample {
 
 export class NodeProcess implements HostProcess {
   readonly memoryBudgetBytes: number = memoryBudgetBytes();
+  readonly queueWeight: number = queueWeight();
   readonly #garbageLimit = new GarbageLimit();
   readonly #operatingSystem = `${type()} ${release()} ${machine()}`;
   readonly #systemMemory = totalmem();
   #sample: KernelSample | null = null;
+
+  constructor() {
+    if (isAddressSpaceLimited()) spareAddressSpace();
+  }
 
   facts(): ProcessFacts {
     const sample = this.#recentSample();

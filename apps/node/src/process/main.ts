@@ -5,7 +5,7 @@ import { accessSync, closeSync, constants, openSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { endWithParent, Logger, type LogLevel, logWriter, reportToParent } from '@slotmesh/io';
-import { NodeTime } from '@slotmesh/io/internal';
+import { NodeTime, printable } from '@slotmesh/io/internal';
 import {
   ConfigFileError,
   checkConfig,
@@ -122,7 +122,7 @@ async function continueAsDaemon(config: Config, stdin: string): Promise<never> {
     throw new StartError('syslog is not supported, so this daemon would have no log: set logfile.');
   }
   const report = await startDaemon(stdin);
-  if (report.kind === 'failed') process.stderr.write(`${report.reason}\n`);
+  if (report.kind === 'failed') process.stderr.write(`${printable(report.reason)}\n`);
   process.exit(report.kind === 'ready' ? 0 : 1);
 }
 
@@ -165,7 +165,7 @@ function loadConfig(
       processLog(logWriter(''), () => 'notice').warning(`Fatal error, ${error.message}`);
     } else if (error instanceof ConfigFileError) {
       process.stderr.write(
-        `\n*** FATAL CONFIG FILE ERROR (Redis ${REDIS_VERSION}) ***\n${placeOf(error)}${error.message}\n`,
+        `\n*** FATAL CONFIG FILE ERROR (Redis ${REDIS_VERSION}) ***\n${placeOf(error)}${printable(error.message)}\n`,
       );
     } else {
       throw error;

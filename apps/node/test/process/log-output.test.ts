@@ -60,3 +60,13 @@ it('tells that the data file has reached the limit for files', async ({ skip }) 
   expect(await client.text('ping')).toBe('PONG');
   await node.logged('# Failed saving the DB: write: ');
 });
+
+it('shows the control characters of a script as escapes, and keeps its UTF-8', async () => {
+  const node = await NodeProcess.start([], { cluster: false });
+  ends.push(() => node.discard());
+  const client = await node.client();
+  ends.push(() => client.close());
+  await client.text('eval', "redis.log(3, 'a\\27[2J\\7\\231\\183\\145 end') return 'OK'", '0');
+  await node.logged('緑 end');
+  expect(node.log).toContain('# a\\x1b[2J\\x07緑 end');
+});

@@ -1,6 +1,7 @@
 // What a caller of startServer and startCluster may ask for. Everything is checked before anything starts.
 
 import type { Extension } from '@slotmesh/extension';
+import { printable } from '@slotmesh/io/internal';
 import type { Config } from '@slotmesh/server';
 import { checkDirectives, checkNames, checkObject, configOf } from '../in-process/options.ts';
 import { shown } from '../in-process/shown.ts';
@@ -91,7 +92,7 @@ function check(
     extensions,
     config: configOf(directives, extensions),
     commands: creatingCommands(data),
-    log,
+    log: (line) => log(printable(line)),
     startMs: options.now === undefined ? null : instantMs(options.now),
     tls,
     durable,

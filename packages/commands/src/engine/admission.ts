@@ -89,7 +89,7 @@ export class Admission {
     // Arguments are stored in their order, so this bound needs no loop.
     const bytes = args.ends[args.count - 1] - args.starts[0];
     if (transaction.bytes + bytes <= settings.queuedBytesMax) {
-      return clientBudget.refusal(session, bytes, 'this transaction');
+      return clientBudget.queueRefusal(session, bytes);
     }
     return `ERR this transaction exceeds client-query-buffer-limit, which is ${settings.queuedBytesMax} bytes`;
   }

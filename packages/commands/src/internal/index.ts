@@ -1,6 +1,7 @@
 // For the other packages of slotmesh: the root exports these names with adapters for earlier releases. This entry may change in any release.
 
 export { DEFAULT_COLLECTION_LIMITS } from '@slotmesh/collections';
+export { spareAddressSpace } from '../bytes/address-space.ts';
 export { CommandProcessor } from '../command-processor.ts';
 export { DatasetCheck } from '../dataset/check.ts';
 export { DatasetCommands } from '../dataset/dataset-commands.ts';

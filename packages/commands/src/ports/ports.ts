@@ -32,6 +32,8 @@ export interface Ports {
   readonly keyspace: Keyspace;
   /** The limit of the server's `MemoryBudget`. Default: 1 GiB. */
   readonly memoryBudgetBytes?: number | undefined;
+  /** What a byte of a transaction's queue counts in that budget. Default: 1. @internal */
+  readonly queueWeight?: number | undefined;
   readonly auth: AuthPort;
   readonly config: ConfigPort;
   readonly server: ServerPort;

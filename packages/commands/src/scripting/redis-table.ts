@@ -143,7 +143,9 @@ function log(server: ServerState, [level, ...values]: readonly LuaValue[]): LuaV
     if (text !== null && line.length <= LINE_LENGTH_MAX)
       line += ` ${text.slice(0, LINE_LENGTH_MAX)}`;
   }
-  server.ports.server.scriptLogged(name, line.slice(1, LINE_LENGTH_MAX + 1));
+  // Lua's strings are bytes. Read one by one, those of UTF-8 would include control characters.
+  const bytes = latin1Bytes(line.slice(1, LINE_LENGTH_MAX + 1));
+  server.ports.server.scriptLogged(name, new TextDecoder().decode(bytes));
   return [];
 }
 

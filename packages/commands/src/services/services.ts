@@ -84,7 +84,7 @@ export class Services {
   constructor(ports: Ports, table: CommandTable, expiresElements: (kind: ValueKind) => boolean) {
     this.ports = ports;
     this.budget = new MemoryBudget(ports.memoryBudgetBytes);
-    this.clientBudget = new ClientBudget(this.budget);
+    this.clientBudget = new ClientBudget(this.budget, ports.queueWeight);
     this.probe = probeForNames(ports.keyspace);
     this.names = new CommandNames(table, ports.config.renamedCommands);
     this.table = this.names.forClients;

@@ -12,9 +12,11 @@ const NAME_COPIES = 3;
 
 export class ClientBudget {
   readonly #budget: MemoryBudget;
+  readonly #queueWeight: number;
 
-  constructor(budget: MemoryBudget) {
+  constructor(budget: MemoryBudget, queueWeight = 1) {
     this.#budget = budget;
+    this.#queueWeight = queueWeight;
   }
 
   /** The error for a client that may not hold `bytes` more; null if it may. The primary and the append-only file are never refused. */
@@ -41,9 +43,15 @@ export class ClientBudget {
     return this.refusal(session, NAME_COPIES * (length - old.length), 'this name');
   }
 
+  /** As {@link refusal}, for a command that joins the client's transaction. */
+  queueRefusal(session: Session, bytes: number): string | null {
+    return this.refusal(session, bytes * this.#queueWeight, 'this transaction');
+  }
+
   /** To be called when the client's transaction, prefixes or names have changed, and when it is gone. */
   count(session: Session): void {
-    const bytes = session.closed || session.isPrimaryLink ? 0 : ownBytes(session);
+    const bytes =
+      session.closed || session.isPrimaryLink ? 0 : ownBytes(session, this.#queueWeight);
     if (bytes > session.heldBytes) this.#budget.hold(bytes - session.heldBytes);
     else this.#budget.release(session.heldBytes - bytes);
     session.heldBytes = bytes;
@@ -51,10 +59,10 @@ export class ClientBudget {
 }
 
 /** What a client holds outside of the tables. */
-export function ownBytes(session: Session): number {
+export function ownBytes(session: Session, queueWeight = 1): number {
   const { transaction, tracking, name, libraryName, libraryVersion } = session;
   return (
-    (transaction?.heldBytes ?? 0) +
+    Math.ceil((transaction?.heldBytes ?? 0) * queueWeight) +
     (tracking?.prefixes.heldBytes ?? 0) +
     NAME_COPIES * (name.length + libraryName.length + libraryVersion.length)
   );

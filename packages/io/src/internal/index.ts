@@ -3,7 +3,8 @@
 export { type CloseReason, Connection } from '../connection.ts';
 export { listenTcp, listenUnix } from '../listener.ts';
 export { HeldLock, lockWord } from '../lock/held-lock.ts';
-export { heapLimitBytes } from '../memory-limits.ts';
+export { heapLimitBytes, isAddressSpaceLimited, queueWeight } from '../memory-limits.ts';
 export { NodeTime } from '../node-time.ts';
+export { printable } from '../printable.ts';
 export { type SocketAddress, socketAddress } from '../socket-address.ts';
 export { removeLeftovers } from '../temporary-files.ts';

@@ -318,6 +318,8 @@ export interface FileLock {
 export interface HostProcess {
   /** The working memory that clients may use beside the data. Default: 1 GiB. */
   readonly memoryBudgetBytes?: number | undefined;
+  /** What a byte of a transaction's queue counts in that budget. Default: 1. @internal */
+  readonly queueWeight?: number | undefined;
   /** The process belongs to another program, which may end before a failed write is repeated. Such a write is never acknowledged. */
   readonly isGuest?: boolean;
   /** Read when INFO asks: may cost a system call or two. */
