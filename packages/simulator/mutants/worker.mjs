@@ -1,4 +1,4 @@
-// A thread of `MutantPool`: makes one mutant after the other the active one, and runs seeds or a script with it.
+// A thread of `MutantPool`: makes one mutant after the other the active one, and runs a seed or a script with it.
 // JavaScript, because a thread of Node.js 20 cannot load our TypeScript.
 
 import { parentPort, workerData } from 'node:worker_threads';
@@ -7,18 +7,12 @@ const { describeDifferences, InvariantError, runScript, runSeed } = await import
   workerData.simulator
 );
 
-/** Runs seeds up to the first that fails. */
-function search({ options, firstSeed, seedsMax }) {
-  let seeds = 0;
-  let failure = null;
-  while (failure === null && seeds < seedsMax) {
-    ({ failure } = runSeed(firstSeed + seeds, {}, { base: options }));
-    seeds++;
-  }
-  if (failure === null) return { seeds, finding: null };
+/** Null if the run passes. */
+function simulate({ options, seed }) {
+  const { failure } = runSeed(seed, {}, { base: options });
+  if (failure === null) return null;
   const { invariant, message, stack } = failure;
-  const check = invariant === 'error' ? assertionIn(stack ?? '') : invariant;
-  return { seeds, finding: { check, message } };
+  return { check: invariant === 'error' ? assertionIn(stack ?? '') : invariant, message };
 }
 
 /** Null if everything happens as the script says. */
@@ -43,5 +37,5 @@ function assertionIn(text) {
 
 parentPort?.on('message', ({ mutant, script, ...task }) => {
   globalThis.slotmeshMutant = mutant ?? '';
-  parentPort?.postMessage(script === undefined ? search(task) : play(script));
+  parentPort?.postMessage(script === undefined ? simulate(task) : play(script));
 });
