@@ -545,9 +545,9 @@ importers:
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine
-      '@slotmesh/migration':
+      '@slotmesh/slot-store':
         specifier: workspace:^
-        version: link:../migration
+        version: link:../slot-store
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
@@ -596,6 +596,9 @@ importers:
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
+      '@slotmesh/slot-store':
+        specifier: workspace:^
+        version: link:../slot-store
 
   packages/nodes-conf:
     dependencies:
@@ -605,9 +608,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
-      '@slotmesh/rdb':
+      '@slotmesh/kernels':
         specifier: workspace:^
-        version: link:../rdb
+        version: link:../kernels
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
@@ -852,6 +855,12 @@ importers:
       rolldown:
         specifier: 1.2.19
         version: 1.2.19
+
+  packages/slot-store:
+    dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
 
   packages/topology:
     dependencies:

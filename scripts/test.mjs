@@ -1,15 +1,17 @@
-// npm test [-- arguments of vitest]: installs, builds, runs the tests, and ends with the line
+// npm test [-- arguments of vitest]: installs, builds if the tests need it, runs the tests, and ends with the line
 // `N passed, N failed, N skipped`. Whatever keeps the tests from running counts as one that failed.
 // It runs the quick tier, unless the arguments name files, or begin with --long or --all (scripts/testing/tiers.ts).
+// In the folder of a package it runs that package's tests, of both tiers.
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { awaitTurn } from './lib/one-at-a-time.mjs';
 import { Failure, launch, root, run } from './lib/run.mjs';
 import { SEED } from './lib/seed.mjs';
 import { concludeRun, formatCounts, formatSlowest, sumCounts } from './lib/summary.mjs';
 import { runTypeScript } from './lib/typescript.mjs';
-import { installAndBuild } from './lib/workspace.mjs';
+import { install, installAndBuild, NOTES, packageDirectories } from './lib/workspace.mjs';
 
 await launch(async () => {
   const counts = await runTests(process.argv.slice(2));
@@ -17,14 +19,34 @@ await launch(async () => {
   return counts.failed === 0 ? 0 : 1;
 });
 
+/**
+ * Installs and builds what the chosen tests need. Returns the arguments of each vitest process, and their environment.
+ * @param {readonly string[]} words
+ */
+async function prepare(words) {
+  if (words.some((word) => /^--filter(=|$)/.test(word))) {
+    throw new Failure('--filter goes before the name of the script: pnpm --filter NAME test');
+  }
+  const home = packageDirectories().find((one) => join(root, one) === process.cwd());
+  if (home !== undefined) await awaitTurn(join(NOTES, 'testing'));
+  const env = await install();
+  // They need vitest, which may just have been installed.
+  const { needsBuild, withinPackage } = await import('./lib/test-scope.mjs');
+  const { runsFor } = await import('./lib/tier.mjs');
+  // pnpm passes `--` on, and vitest would ignore all that follows it.
+  const given = words.filter((word) => word !== '--');
+  const args = home === undefined ? given : withinPackage(home, given);
+  if (needsBuild(args)) await installAndBuild();
+  return { runs: runsFor(args), env };
+}
+
 /** @param {readonly string[]} args */
 async function runTests(args) {
   const directory = mkdtempSync(join(tmpdir(), 'slotmesh-test-'));
   try {
-    const env = { ...(await installAndBuild()), SLOTMESH_TEST_PORTS: join(directory, 'ports') };
+    const { runs, env } = await prepare(args);
+    env.SLOTMESH_TEST_PORTS = join(directory, 'ports');
     mkdirSync(env.SLOTMESH_TEST_PORTS);
-    // It needs vitest, which may just have been installed.
-    const runs = (await import('./lib/tier.mjs')).runsFor(args);
     // Two processes must not install the same programs at once.
     if (runs.length > 1) await runTypeScript('scripts/testing/install-all.ts', [], env);
     console.log(`slotmesh: testing with SLOTMESH_TEST_SEED=${SEED}`);

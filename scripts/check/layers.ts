@@ -36,10 +36,11 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['aof', pure('kernels', 'resp', 'rdb')],
   ['machine', pure()],
   ['replication', pure('machine', 'resp')],
-  ['migration', pure('crc16-slots', 'resp', 'rdb')],
+  ['slot-store', pure('crc16-slots')],
+  ['migration', pure('crc16-slots', 'resp', 'rdb', 'slot-store')],
   ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
   ['topology', pure('crc16-slots')],
-  ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file', 'rdb')],
+  ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file', 'kernels')],
   ['gossip', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
   ['failover', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
   ['durability', pure('machine', 'crc16-slots')],
@@ -142,7 +143,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   [
     'member',
     {
-      imports: ['crc16-slots', 'machine', 'cluster-bus', 'topology', 'gossip', 'migration', 'io'],
+      imports: ['crc16-slots', 'machine', 'cluster-bus', 'topology', 'gossip', 'slot-store', 'io'],
       pure: true,
       impureFolder: 'node',
     },

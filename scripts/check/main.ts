@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '../testing/ports.ts';
+import { fixChangesets } from './changesets.ts';
 import { checkComments } from './comments.ts';
 import { checkCycles } from './cycles.ts';
 import { checkDeprecated } from './deprecated.ts';
@@ -92,6 +93,7 @@ async function run(job: string, target: string, checkout: string): Promise<boole
     case 'fix':
       fixManifests(readPackages(root), root);
       fixVersions(readPackages(root), root);
+      fixChangesets(root);
       await fixKernels(root);
       return true;
     case 'examples':

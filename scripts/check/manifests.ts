@@ -23,12 +23,13 @@ export interface Manifest {
   >;
   readonly keywords?: readonly string[] | undefined;
   readonly bin?: Readonly<Record<string, string>>;
+  readonly scripts?: Readonly<Record<string, string>>;
   readonly [field: string]: unknown;
 }
 
 /**
  * The manifest of the package in `directory` (such as `packages/resp`) with all that packages share, in one order of fields. Its own are the name,
- * version, description, keywords, commands, scripts, dependencies, and which entries it has.
+ * version, description, keywords, commands, build script, dependencies, and which entries it has.
  */
 export function completeManifest(directory: string, own: Manifest): Manifest {
   const { name, version, description, keywords, bin, scripts, ...others } = own;
@@ -56,7 +57,7 @@ export function completeManifest(directory: string, own: Manifest): Manifest {
     ...(bin && { bin }),
     files: [...(bin ? ['bin'] : []), 'dist', 'docs', 'src', '!**/*.test.ts', 'CHANGELOG.md'],
     publishConfig: { access: 'public', provenance: true },
-    scripts,
+    scripts: { ...scripts, test: 'node ../../scripts/test.mjs' },
     dependencies: others.dependencies,
     devDependencies: others.devDependencies,
   };

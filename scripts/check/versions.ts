@@ -1,4 +1,5 @@
-// An app has its version in its code, because a program that bundles it has no package.json to read. It must match the manifest.
+// An app has its version in its code, because a program that bundles it has no package.json to read. It must match the manifest,
+// and so must the tag of the image in the StatefulSet.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,8 @@ import type { Finding } from './finding.ts';
 import type { Package } from './workspace.ts';
 
 const CONSTANT = /(?<=VERSION: string = ')[^']*/;
+const STATEFUL_SET = 'deploy/kubernetes.yaml';
+const IMAGE_TAG = /(?<=image: \S*slotmesh:)\S+/;
 
 export function checkVersions(packages: readonly Package[], root: string): Finding[] {
   return [...staleFiles(packages, root)].map(([file]) => ({
@@ -21,10 +24,14 @@ export function fixVersions(packages: readonly Package[], root: string): void {
 
 /** Each with the text that it should have. */
 function* staleFiles(packages: readonly Package[], root: string): Generator<[string, string]> {
-  for (const { directory, version, sources } of packages) {
-    const file = `${directory}/src/process/version.ts`;
-    if (!sources.some(({ path }) => path === file)) continue;
-    const text = readFileSync(join(root, file), 'utf8');
-    if (CONSTANT.exec(text)?.[0] !== version) yield [file, text.replace(CONSTANT, version)];
+  for (const { directory, name, version, sources } of packages) {
+    const places = new Map<string, RegExp>();
+    const source = `${directory}/src/process/version.ts`;
+    if (sources.some(({ path }) => path === source)) places.set(source, CONSTANT);
+    if (name === 'slotmesh') places.set(STATEFUL_SET, IMAGE_TAG);
+    for (const [file, pattern] of places) {
+      const text = readFileSync(join(root, file), 'utf8');
+      if (pattern.exec(text)?.[0] !== version) yield [file, text.replace(pattern, version)];
+    }
   }
 }

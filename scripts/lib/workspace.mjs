@@ -16,7 +16,7 @@ import { satisfies } from './engines.mjs';
 import { capture, Failure, root, run } from './run.mjs';
 
 /** Our notes about this checkout; they go with node_modules. */
-const NOTES = join(root, 'node_modules', '.cache', 'slotmesh');
+export const NOTES = join(root, 'node_modules', '.cache', 'slotmesh');
 
 /** npm and pnpm would wait for more than a minute before they say that there is no network. */
 const PATIENCE = {

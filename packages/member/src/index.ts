@@ -14,7 +14,7 @@
  */
 
 export { keySlot } from '@slotmesh/crc16-slots';
-export type { SlotStore } from '@slotmesh/migration';
+export type { SlotStore } from '@slotmesh/slot-store';
 export type { Merge } from './data/offers.ts';
 export { MemberError } from './errors.ts';
 export { joinCluster } from './node/join.ts';

@@ -3,7 +3,7 @@
 
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
-import type { SlotStore } from '@slotmesh/migration';
+import type { SlotStore } from '@slotmesh/slot-store';
 import { Custody } from './data/custody.ts';
 import type { Merge } from './data/offers.ts';
 import { Departure } from './departure.ts';

@@ -1,4 +1,4 @@
-import type { SlotStore } from '@slotmesh/migration';
+import type { SlotStore } from '@slotmesh/slot-store';
 
 export class MapStore implements SlotStore {
   readonly slots = new Map<number, Map<string, Uint8Array>>();

@@ -14,6 +14,7 @@ import type {
 } from '@slotmesh/server';
 import type { MemoryDisk } from './memory-disk.ts';
 import { MemoryFiles } from './memory-files.ts';
+import { VERSION } from './process/version.ts';
 import type { VirtualNetwork } from './virtual-network.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 
@@ -56,7 +57,7 @@ class MachineNetwork implements HostNetwork {
 export class MemoryProcess implements HostProcess {
   facts(): ProcessFacts {
     return {
-      version: '0.0.0',
+      version: VERSION,
       processId: 1,
       operatingSystem: 'none',
       runtime: 'memory',

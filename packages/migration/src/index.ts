@@ -111,6 +111,7 @@
  * @packageDocumentation
  */
 
+export { SlotReceiver, SlotSender, type SlotStore, StoreError } from '@slotmesh/slot-store';
 export {
   KeyBatchError,
   KeyBatchReader,
@@ -181,9 +182,6 @@ export {
   type SlotColumn,
   type SlotMetric,
 } from './plan/slot-load.ts';
-export { SlotReceiver } from './store/slot-receiver.ts';
-export { SlotSender } from './store/slot-sender.ts';
-export { type SlotStore, StoreError } from './store/slot-store.ts';
 export {
   KeyTransfer,
   NEW_CONNECTION,

@@ -1,6 +1,6 @@
 // The checksum of nodes.conf, which is that of RDB files, and the search for a flipped bit.
 
-import { Crc64, POLYNOMIAL_HIGH, POLYNOMIAL_LOW } from '@slotmesh/rdb/internal';
+import { Crc64, POLYNOMIAL_HIGH, POLYNOMIAL_LOW } from '@slotmesh/kernels/internal';
 
 /** The checksum of the bytes as 16 lower-case hexadecimal digits, most significant first. */
 export function crc64(bytes: Uint8Array): string {

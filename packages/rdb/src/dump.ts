@@ -1,7 +1,6 @@
 // Payloads of DUMP, RESTORE and MIGRATE: type, value, version (two bytes) and checksum.
 
-import { checkBytes } from './argument-types.ts';
-import { Crc64 } from './crc64.ts';
+import { Crc64, checkBytes } from '@slotmesh/kernels/internal';
 import { Cursor } from './decoding/cursor.ts';
 import { decodeValue } from './decoding/decode-value.ts';
 import { CollectionDecoder, isCollection } from './decoding/visit-value.ts';

@@ -57,8 +57,8 @@
  * @packageDocumentation
  */
 
+export { Crc64 } from '@slotmesh/kernels/internal';
 export { type RdbKey, type RdbPlainValue, readRdb } from './async/read-rdb.ts';
-export { Crc64 } from './crc64.ts';
 export {
   type DumpedValue,
   type DumpOptions,

@@ -1,7 +1,7 @@
 // Hot path: per entry. Writes an RDB file into a buffer that the caller can empty at any time, so a file can be streamed
 // in slices between other work. String values are written directly from the caller's buffer.
 
-import { Crc64 } from './crc64.ts';
+import { Crc64 } from '@slotmesh/kernels/internal';
 import { encodeValue, typeOfValue } from './encoding/encode-value.ts';
 import { RdbEncoder } from './encoding/encoder.ts';
 import { RdbUsageError } from './errors.ts';

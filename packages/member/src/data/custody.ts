@@ -2,7 +2,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
-import type { SlotStore } from '@slotmesh/migration';
+import type { SlotStore } from '@slotmesh/slot-store';
 import type { MemberError } from '../errors.ts';
 import type { Requests } from '../messaging/requests.ts';
 import type { Handler } from '../messaging/responder.ts';

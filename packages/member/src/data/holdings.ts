@@ -3,7 +3,7 @@
 // may be the only copy, and stays until its owner has taken it (offers.ts).
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { SlotStore } from '@slotmesh/migration';
+import type { SlotStore } from '@slotmesh/slot-store';
 import type { SavedState } from '../roster/messages.ts';
 import {
   entryOf,

@@ -3,7 +3,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
-import type { SlotStore } from '@slotmesh/migration';
+import type { SlotStore } from '@slotmesh/slot-store';
 import { MemberError } from '../errors.ts';
 import { LetterKind, NO_BYTES } from '../messaging/letter.ts';
 import type { Requests } from '../messaging/requests.ts';

@@ -8,7 +8,7 @@
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
-import { SlotReceiver, SlotSender, type SlotStore } from '@slotmesh/migration';
+import { SlotReceiver, SlotSender, type SlotStore } from '@slotmesh/slot-store';
 import { entryOfRun, type Move, type Profile, type Roster, slotsOf } from '../roster/roster.ts';
 
 export type TransferMessage =

@@ -1,7 +1,7 @@
 // The options of a member, their defaults, and their checks. No error quotes the secret.
 
 import { normalizeIp } from '@slotmesh/gossip';
-import type { SlotStore } from '@slotmesh/migration';
+import type { SlotStore } from '@slotmesh/slot-store';
 import type { Merge } from '../data/offers.ts';
 import { MemberError } from '../errors.ts';
 import { type Address, formatAddress } from '../roster/roster.ts';

@@ -2,7 +2,7 @@
 // there. An item that is split between chunks is copied to a buffer, the carry. The carry takes as many bytes from the
 // next chunk as the item is known to need, or a small block. Surplus bytes are read from the chunk again.
 
-import { checkBytes } from '../argument-types.ts';
+import { checkBytes } from '@slotmesh/kernels/internal';
 
 const NOTHING = new Uint8Array(0);
 /** Bytes copied at once while the length of the item is unknown: enough for a few lengths. */

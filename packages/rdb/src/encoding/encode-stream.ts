@@ -1,6 +1,6 @@
 // Encodes streams as nodes of listpacks. See decode-stream.ts for the format.
 
-import { checkBytes } from '../argument-types.ts';
+import { checkBytes } from '@slotmesh/kernels/internal';
 import { ListpackWriter } from '../packed/listpack-writer.ts';
 import type { RdbStream, RdbStreamEntry, RdbStreamGroup, RdbStreamId } from '../value.ts';
 import { checkConsistent, type RdbEncoder } from './encoder.ts';

@@ -1,7 +1,7 @@
 // Encodes values in the plain form of their type, which every server can read. Servers repack them as they need. Streams
 // have only one form.
 
-import { wrongType } from '../argument-types.ts';
+import { wrongType } from '@slotmesh/kernels/internal';
 import { RdbUsageError } from '../errors.ts';
 import { NO_EXPIRY, Type, VALKEY_VERSION } from '../format.ts';
 import type { RdbHash, RdbValue } from '../value.ts';

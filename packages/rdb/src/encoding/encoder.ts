@@ -1,6 +1,6 @@
 // Hot path: per entry. Writes the basic parts of the format into one growing buffer.
 
-import { checkBytes, wrongType } from '../argument-types.ts';
+import { checkBytes, wrongType } from '@slotmesh/kernels/internal';
 import { RdbUsageError } from '../errors.ts';
 import { StringEncoding } from '../format.ts';
 import { LzfCompressor } from '../lzf.ts';

@@ -1,6 +1,5 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
-export { Crc64, POLYNOMIAL_HIGH, POLYNOMIAL_LOW } from '../crc64.ts';
 export {
   isEmptyModuleAux,
   type ModuleValue,
