@@ -15,6 +15,8 @@ permissions:
 env:
   # The weekly run tries other samples.
   SLOTMESH_TEST_SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}
+  # The commit before the change. Empty for a weekly or a manual run.
+  BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
 
 jobs:
   test:
@@ -42,8 +44,15 @@ jobs:
       - name: Allow the network namespaces of the runbooks' test
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Check, and run both tiers of tests
+        if: github.event_name != 'pull_request'
         # The image has conda, which installs Redis 8 and Valkey 9 for the tests, but not on the path.
         run: PATH="$PATH:$CONDA/bin" .ci/run
+      - name: Check, and run the quick tier
+        if: github.event_name == 'pull_request'
+        run: npm run check && PATH="$PATH:$CONDA/bin" npm test
+      - name: Run the long tests that the change affects
+        if: github.event_name == 'pull_request' && matrix.node == 24
+        run: PATH="$PATH:$CONDA/bin" npm run test:affected -- --only tests --since "$BASE"
 
   platforms:
     name: ${{ matrix.os }}
@@ -67,16 +76,23 @@ jobs:
         shell: bash
 
   mutants:
-    name: All mutants of the simulator
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    name: Mutants of the simulator
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: npm run simulate -- --mutants
+      - name: Search for those that the change affects, or for all if there is no commit to compare with
+        run: |
+          if git cat-file -e "$BASE^{commit}" 2>/dev/null; then
+            npm run test:affected -- --only mutants --since "$BASE"
+          else
+            npm run simulate -- --mutants
+          fi
 
   site:
     name: Site
