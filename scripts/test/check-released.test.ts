@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { withMainPackage } from '../check/changesets.ts';
 import { checkDeprecated } from '../check/deprecated.ts';
 import { checkApi } from '../check/released/check-api.ts';
 import { checkDirectives, recordDirectives } from '../check/released/directives.ts';
@@ -10,6 +11,7 @@ import {
   type Guarantee,
   parseRecord,
 } from '../check/released/guarantees.ts';
+import { checkNewNames } from '../check/released/new-names.ts';
 import { checkPrograms, recordPrograms } from '../check/released/programs.ts';
 import { recordApi } from '../check/released/record-api.ts';
 import { findingsOf } from '../check/released/released.ts';
@@ -266,4 +268,39 @@ it('sees an adapter that is exported under the name of the real class', () => {
     ['b/src/wrong.ts', 'Core of a is an adapter'],
     ['b/src/wrong.ts', 'start of a/testing is deprecated'],
   ]);
+});
+
+it('refuses a new public name that no example and no public signature uses', () => {
+  const exports = { '.': { types: './dist/index.d.ts' }, './internal': { types: './inner.d.ts' } };
+  const root = checkout({
+    'packages/a/package.json': { name: 'a', exports },
+    'packages/a/inner.d.ts': 'export declare function shared(): void;',
+    'packages/a/dist/index.d.ts': `
+      export declare class Old<T> {
+        /** @internal */
+        probe(): Probe;
+        run(options: Options): T;
+      }
+      export interface Options { mode: Mode }
+      export type Mode = 'fast';
+      export type Probe = number;
+      export declare function shown(): Result;
+      export type Result = number;
+      export declare function leaked(): Detail;
+      export type Detail = number;`,
+  });
+  const examples = ["import { shown as run } from 'a';", "`leaked`\nimport { leaked } from 'b';"];
+  const findings = checkNewNames(root, parseRecord('v1', '[a]\nOld<any> exists'), examples);
+  expect(findings.map(({ message }) => message.split(' ')[0])).toEqual([
+    'Probe',
+    'leaked',
+    'Detail',
+  ]);
+});
+
+it('puts every changeset into the changelog of slotmesh, once', () => {
+  const rest = "'@slotmesh/a': patch\n'@slotmesh/b': minor\n---\n\nNote: major news.\n";
+  const complete = `---\n'slotmesh': minor\n${rest}`;
+  expect(withMainPackage(`---\n${rest}`)).toBe(complete);
+  expect(withMainPackage(complete)).toBe(complete);
 });

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseSync } from 'vite';
 import { isNode, type SyntaxNode, walk } from '../source.ts';
-import { namespaceOf } from './entries.ts';
+import { isInternal, namespaceOf } from './entries.ts';
 
 /** A name at the top of a file. */
 export interface Declaration {
@@ -56,7 +56,9 @@ export class Declarations {
   /** `entries`: declaration files by the names that programs import. */
   constructor(entries: ReadonlyMap<string, string>) {
     this.#entries = entries;
-    for (const [entry, path] of entries) {
+    // A record prefers a public name, also for a class from the entry `internal` of another package.
+    const sorted = [...entries].sort(([a], [b]) => Number(isInternal(a)) - Number(isInternal(b)));
+    for (const [entry, path] of sorted) {
       for (const { name, declaration } of this.exportsOf(entry)) {
         const isOwn = declaration.file.path.startsWith(join(dirname(path), '/'));
         if (!isOwn && this.isPublic(declaration)) continue;

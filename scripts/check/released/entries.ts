@@ -39,6 +39,11 @@ export function readEntries(root: string): Map<string, string> {
   return entries;
 }
 
+/** An entry `internal` is for our other packages, and promises nothing. */
+export function isInternal(entry: string): boolean {
+  return entry.endsWith('/internal');
+}
+
 /** What types in a record call an entry: `@slotmesh/cluster-core` is `cluster_core`. */
 export function namespaceOf(entry: string): string {
   return entry.replace(/^@slotmesh\//, '').replace(/\W/g, '_');

@@ -10,7 +10,7 @@ import {
   referenceOf,
 } from './declarations.ts';
 import { findDirections } from './directions.ts';
-import { readEntries } from './entries.ts';
+import { isInternal, readEntries } from './entries.ts';
 import type { ApiKind, Guarantee } from './guarantees.ts';
 
 /** A member of a class or an interface, which may be inherited from another file. */
@@ -32,8 +32,7 @@ const TYPES = new Set(['TSInterfaceDeclaration', 'TSTypeAliasDeclaration']);
 export function recordApi(root: string, opaque: readonly string[] = []): Guarantee[] {
   const entries = readEntries(root);
   const declarations = new Declarations(entries);
-  // An entry `internal` is for our other packages, and promises nothing.
-  const scopes = [...entries.keys()].filter((entry) => !entry.endsWith('/internal'));
+  const scopes = [...entries.keys()].filter((entry) => !isInternal(entry));
   const exports = scopes.flatMap((scope) =>
     declarations.exportsOf(scope).map((one) => ({ scope, ...one })),
   );

@@ -7,6 +7,7 @@ import { checkApi } from './check-api.ts';
 import { checkDirectives, recordDirectives } from './directives.ts';
 import { EXCEPTIONS, type Exception, OPAQUE } from './exceptions.ts';
 import { type Break, formatRecord, RECORDS, readRecords } from './guarantees.ts';
+import { checkNewNames, readExamples } from './new-names.ts';
 import { checkPrograms, recordPrograms } from './programs.ts';
 import { recordApi } from './record-api.ts';
 
@@ -21,7 +22,7 @@ export async function checkReleased(root: string): Promise<Finding[]> {
     ...(await checkPrograms(root, programs)),
     ...checkDirectives(root, directives),
   ];
-  return findingsOf(breaks, EXCEPTIONS);
+  return [...findingsOf(breaks, EXCEPTIONS), ...checkNewNames(root, api, readExamples(root))];
 }
 
 /** Breaks without an exception, and exceptions without a break. */
