@@ -44,7 +44,12 @@ await launch(async () => {
       tsconfig,
       out: join(root, 'docs', 'api'),
       readme: 'none',
-      plugin: [join(root, 'scripts', 'lib', 'typedoc-names.mjs')],
+      plugin: ['typedoc-names.mjs', 'typedoc-internals.mjs'].map((file) =>
+        join(root, 'scripts', 'lib', file),
+      ),
+      excludeInternal: true,
+      // An alias for lists of commands in `ExtensionTest`.
+      intentionallyNotExported: ['Commands'],
       logLevel: 'Warn',
       treatWarningsAsErrors: true,
       // `Member` inherits a comment of Node.js with this link.
