@@ -17,7 +17,7 @@ export type Argument<T = unknown> = (
 };
 
 /** Declarations by the names under which the handler gets the values. */
-export type NamedArguments = Readonly<Record<string, Argument>>;
+export type NamedArguments = { readonly [name: string]: Argument };
 
 /** What the handler gets for its declarations. */
 export type ArgumentValues<Args extends NamedArguments> = {
