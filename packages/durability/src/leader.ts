@@ -38,6 +38,7 @@ export class Leader {
   #sentMs: Millis = Number.NEGATIVE_INFINITY;
   /** Until then the proposal goes to no other node before it is on the own disk. */
   #ownFirstUntilMs: Millis = Number.NEGATIVE_INFINITY;
+  #leadsSinceMs: Millis = Number.NEGATIVE_INFINITY;
   #probedMs: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context, first: ShardRecord) {
@@ -130,10 +131,12 @@ export class Leader {
     this.proposal = record;
     this.#sentMs = Number.NEGATIVE_INFINITY;
     const chosen = this.record === null ? [] : this.#replicasOf(this.record);
-    // If this node's disk hangs, a member that may be alive has to stay one, so that it can take over.
+    // If this node's disk hangs, a member that may be alive has to stay one, so that it can take over. A refusal may come
+    // from a firewall, so it counts only right after a failover: this node has then just saved its term.
     const { electionFacts, options, nowMs } = this.#context;
+    const hasJustSaved = nowMs - this.#leadsSinceMs < options.memberTimeoutMs;
     const dropsLiving = droppedFrom(chosen, record).some(
-      ({ node }) => electionFacts.lossOf(node) !== 'refused',
+      ({ node }) => !hasJustSaved || electionFacts.lossOf(node) !== 'refused',
     );
     const waitMs = dropsLiving ? FIRST_WAIT_FACTOR * options.downAfterMs : Number.NEGATIVE_INFINITY;
     this.#ownFirstUntilMs = nowMs + waitMs;
@@ -154,6 +157,7 @@ export class Leader {
   #choose(record: ShardRecord): void {
     const context = this.#context;
     const previous = this.record;
+    if (previous === null) this.#leadsSinceMs = context.nowMs;
     this.record = record;
     this.proposal = null;
     this.followers.setMembers(this.#replicasOf(record));

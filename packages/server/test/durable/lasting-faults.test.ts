@@ -91,6 +91,14 @@ describe('a disk that hangs', () => {
     expectLasting(cluster, cluster.successorOf(0)[0]);
   });
 
+  it('keeps a primary from dropping a member behind a firewall that rejects', () => {
+    const cluster = start({});
+    cluster.holdBack(2);
+    cluster.slowDisk(0, 'nodes.conf');
+    cluster.reject(0, [1]);
+    expect(cluster.successorOf(0)[0]).toBe(1);
+  });
+
   it('lets the primary help to elect its successor as a keeper', () => {
     const cluster = start({ directives: ALWAYS });
     cluster.kill(2);
