@@ -81,7 +81,7 @@ it('knows a trace of another version', () => {
   });
 });
 
-it('reads a trace of fbea207, and names the successor of its replay', () => {
+it('reads a trace of fbea207, and plays it', () => {
   const bytes = released('fbea207/run.trace');
   const reader = new TraceReader(bytes);
   const recent = new RecentRecords(1000);
@@ -89,7 +89,14 @@ it('reads a trace of fbea207, and names the successor of its replay', () => {
   expect(reader.options).toMatchObject({ seed: 1, nodes: 1 });
   expect(reader.end?.hash).toBe('d8e94a9f446f7590');
   expect(recent.lines()).toContainEqual(expect.stringMatching(/^ +0\.008 +n0 +start/));
-  expect(() => replay(bytes)).toThrow('runSeed or --seed');
+  expect(replay(bytes)).toMatchObject({ isOfOtherVersion: true, thrown: null });
+});
+
+it('names a fault that only fbea207 had, and the successor of the replay', () => {
+  const pieces: Uint8Array[] = [];
+  const options = { ...optionsWith(1, SMALL), faults: [{ name: 'tick-storm' }] };
+  new TraceWriter({ options, write: (bytes) => pieces.push(bytes) }).end('');
+  expect(() => replay(Buffer.concat(pieces))).toThrow(/'tick-storm'.*runSeed or --seed/);
 });
 
 it('records runs in the format of the recording that 1ff5c707 wrote', () => {

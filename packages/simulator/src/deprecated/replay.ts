@@ -2,6 +2,7 @@
 
 import type { SimulationOptions } from '../options.ts';
 import { VERSION } from '../process/version.ts';
+import { REGISTRY } from '../registry.ts';
 import { TraceError } from './errors.ts';
 import { PublicSimulation } from './runs.ts';
 import { TraceReader } from './trace-reader.ts';
@@ -37,11 +38,6 @@ export interface ReplayResult {
 export function replay(bytes: Uint8Array, log?: TraceSink): ReplayResult {
   const reader = new TraceReader(bytes);
   const recorded = [...reader.records()];
-  if (recorded.some(({ kind }) => kind !== 'environment')) {
-    const message =
-      'the trace is of other rules: read it with TraceReader, or run its seed with runSeed or --seed';
-    throw new TraceError('VERSION', message);
-  }
   let count = 0;
   let divergence: Divergence | null = null;
   const compare = (record: TraceRecord | undefined): void => {
@@ -56,6 +52,13 @@ export function replay(bytes: Uint8Array, log?: TraceSink): ReplayResult {
     compare(one);
   };
   const options = reader.options as SimulationOptions;
+  const unknown = options.faults.find(
+    ({ name }) => !REGISTRY.faults.some((one) => one.name === name),
+  );
+  if (unknown !== undefined) {
+    const message = `this version has no fault '${unknown.name}': read the trace with TraceReader, or run its seed with runSeed or --seed`;
+    throw new TraceError('VERSION', message);
+  }
   const { simulatedMs, hash, failure } = new PublicSimulation(options, { trace: { record } }).run();
   compare(undefined);
   return {

@@ -23,7 +23,7 @@ export function writeTrace(name: string, options: SimulationOptions): void {
   write(Buffer.concat(pieces));
 }
 
-/** Returns whether the run is still the same, or has played to its end if another version recorded it. Throws UsageError if the file is no trace of these rules. */
+/** Returns whether the run is still the same, or has played to its end if another version recorded it. Throws UsageError if the file cannot be played. */
 export function replayTrace({ output, given }: Context, name: string): boolean {
   const names = new NodeNames();
   const record = (one: TraceRecord): void => {
