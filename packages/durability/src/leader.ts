@@ -138,7 +138,12 @@ export class Leader {
     const dropsLiving = droppedFrom(chosen, record).some(
       ({ node }) => !hasJustSaved || electionFacts.lossOf(node) !== 'refused',
     );
-    const waitMs = dropsLiving ? FIRST_WAIT_FACTOR * options.downAfterMs : Number.NEGATIVE_INFINITY;
+    // Nor may a successor come to need new keepers, whose disks may not work either.
+    const changesKeepers = this.record !== null && record.keepers !== this.record.keepers;
+    const waitMs =
+      dropsLiving || changesKeepers
+        ? FIRST_WAIT_FACTOR * options.downAfterMs
+        : Number.NEGATIVE_INFINITY;
     this.#ownFirstUntilMs = nowMs + waitMs;
     this.followers.setMembers([...chosen, ...this.#replicasOf(record)]);
   }

@@ -6,6 +6,8 @@ import type { Durability, DurabilityEffect, DurabilityInput, Register } from '..
 import { electionFactsOf, factsOf, OPTIONS, recordOf, registerOf } from '../fixtures.ts';
 import { isFor, type Output } from './outputs.ts';
 
+const AT_ONCE = Object.freeze({ ...OPTIONS, downAfterMs: 0 });
+
 export const NAMES = ['a', 'b', 'c'] as const;
 export type Name = (typeof NAMES)[number];
 
@@ -24,6 +26,8 @@ export type Event =
 
 /** At the start `a` leads in term 1, the other members follow it, and no message is in flight. */
 export interface Setup {
+  /** A leader does not first wait for its own disk. That wait has a limit, so safety must not rest on it. */
+  readonly proposesAtOnce?: boolean;
   /** One letter for each node. `x` is a node that is gone. */
   readonly members: string;
   readonly keepers: string;
@@ -124,7 +128,7 @@ export class Node {
     return new this.Machine({
       facts: Object.freeze(facts),
       electionFacts: Object.freeze(electionFacts),
-      options: OPTIONS,
+      options: this.setup.proposesAtOnce ? AT_ONCE : OPTIONS,
       saved: this.disk,
       nowMs: this.nowMs,
     });

@@ -120,6 +120,7 @@ export const SCENARIOS = {
     ],
   },
   'one leader changes the keepers while another drops it': {
+    proposesAtOnce: true,
     members: 'ab',
     keepers: 'ab',
     dead: 'c',
@@ -133,6 +134,7 @@ export const SCENARIOS = {
     ],
   },
   'the only keeper crashes while it adds two others': {
+    proposesAtOnce: true,
     members: 'a',
     keepers: 'a',
     slowDisks: 'a',
