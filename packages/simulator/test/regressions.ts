@@ -88,6 +88,16 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'clients', configured: true },
     what: 'C2: SETSLOT was not sent to a replica that was online and had not acknowledged anything yet',
   },
+  {
+    seed: 86_000_156,
+    settings: { judge: 'durable', configured: true },
+    what: 'N12: a leader with a hanging disk proposed a keeper with a full one, and its member found no quorum',
+  },
+  {
+    seed: 86_000_184,
+    settings: { judge: 'durable', configured: true },
+    what: 'N12: a leader never learned that a dead rival had its config epoch, so other nodes kept naming the rival',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */

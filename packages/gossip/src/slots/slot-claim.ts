@@ -240,13 +240,20 @@ function answerStaleClaim(context: GossipContext, sender: NodeIndex, header: Bus
     const owner = topology.ownerOf(slot);
     if (owner === NO_NODE || owner === asked || marked.has(slot)) continue;
     asked = owner;
-    if (topology.configEpochOf(owner) <= header.configEpoch) continue;
+    if (topology.configEpochOf(owner) <= header.configEpoch && !isLostTie(topology, owner, header))
+      continue;
     // A claim of this node that is not on disk yet must not be told.
     if (owner === topology.self && context.savedClaim.toRepeat !== null) continue;
     sendUpdate(context, sender, owner);
     return owner;
   }
   return NO_NODE;
+}
+
+/** Two primaries with one config epoch resolve that when they hear each other. If the owner has failed, the other one has to be told. */
+function isLostTie(topology: Topology, owner: NodeIndex, header: BusHeader): boolean {
+  const isTie = header.replicaOf === null && topology.configEpochOf(owner) === header.configEpoch;
+  return isTie && (topology.isPfail(owner) || topology.isFail(owner));
 }
 
 /** A candidate whose claim is outdated gets no vote. Its primary may be dead, so no other node would tell it why. */

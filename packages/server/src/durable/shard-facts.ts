@@ -169,13 +169,13 @@ export class ShardFacts implements DurabilityFacts {
     return this.#burdens?.of(id, isKeeper) ?? 0;
   }
 
-  /** Whether a primary that has stepped down has this node's config epoch. It takes no other one, so the two could claim the same slots for ever. */
+  /** Whether a primary that has stepped down or failed has this node's config epoch. It takes no other one, so the two could claim the same slots for ever. */
   isTied(): boolean {
     const { topology } = this.#parts.cluster;
     const epoch = topology.configEpochOf(topology.self);
     return [...topology.nodes()].some(
       (node) =>
-        topology.hasStatus(node, StatusBit.steppedDown) &&
+        (topology.hasStatus(node, StatusBit.steppedDown) || this.#isFailing(node)) &&
         topology.isPrimary(node) &&
         topology.configEpochOf(node) === epoch,
     );
