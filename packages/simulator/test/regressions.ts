@@ -98,6 +98,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'durable', configured: true },
     what: 'N12: a leader never learned that a dead rival had its config epoch, so other nodes kept naming the rival',
   },
+  {
+    seed: 19,
+    settings: { judge: 'clients', configured: true },
+    what: 'C2: a compiled script kept the whole memory budget after its end, so WATCH was refused',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */

@@ -88,8 +88,10 @@ export class ScriptMemory {
   /** To be called after each script. */
   end(): void {
     this.#takenBytes += memoryTaken() - this.#takenBefore;
-    if (this.#hasRefused || this.#takenBytes >= this.#server.budget.limitBytes * REVIEW_SHARE)
-      this.#review();
+    const { limitBytes, leftBytes } = this.#server.budget;
+    if (this.#hasRefused || this.#takenBytes >= limitBytes * REVIEW_SHARE) this.#review();
+    // A script that takes little as it runs can still have a compiled form that leaves no room for other clients.
+    else if (leftBytes < limitBytes * FREE_SHARE_MIN) this.#leftovers.forgetLastScript();
   }
 
   /** The stack still refers to the script that has ended, so its memory can only be freed later. */
