@@ -2,7 +2,15 @@
 // that uses a name which has gone would throw, or do nothing, and only a long search would show that.
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -33,6 +41,7 @@ export function typeErrors(mutants: readonly Mutant[]): string[] {
   const write = (path: string, text: string): void => writeFileSync(join(directory, path), text);
   try {
     for (const name of readdirSync(PACKAGES)) {
+      if (!existsSync(join(PACKAGES, name, 'src'))) continue;
       cpSync(join(PACKAGES, name, 'src'), join(directory, name, 'src'), { recursive: true });
     }
     const texts = new Map<string, string>();
