@@ -207,6 +207,11 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C9'],
+    // Commands wait at the proxy while their slot moves.
+    options: {
+      ...orders(100, 'migrate-slots', 'reshard', 'failover'),
+      applications: { proxied: 8, scripts: 0, transactions: 0, types: ['string'] },
+    },
     seedsMean: 10,
   }),
   seenByClients({
