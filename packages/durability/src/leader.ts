@@ -138,7 +138,7 @@ export class Leader {
     const dropsLiving = droppedFrom(chosen, record).some(
       ({ node }) => !hasJustSaved || electionFacts.lossOf(node) !== 'refused',
     );
-    // Nor may a successor come to need new keepers, whose disks may not work either.
+    // A proposed change of keepers makes a successor depend on the new keepers, whose disks may fail too.
     const changesKeepers = this.record !== null && record.keepers !== this.record.keepers;
     const waitMs =
       dropsLiving || changesKeepers

@@ -97,7 +97,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
 
   /**
    * Answers to PINGs that were sent before this time do not count, because this process was paused
-   * since.
+   * since, or its manual failover has timed out.
    */
   get stalledUntilMs(): Millis {
     return this.#ticker.stalledUntilMs;

@@ -45,7 +45,7 @@ export class Ticker {
   lastTickMs: number;
   /**
    * Answers to PINGs that were sent before this time do not count, because the process was paused
-   * since.
+   * since, or its manual failover has timed out.
    */
   stalledUntilMs = 0;
   /** Voters are pinged until they have answered a PING of this time or later. */

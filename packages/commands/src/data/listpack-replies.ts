@@ -1,4 +1,4 @@
-// Hot path: replies with elements as they lie in a listpack; bench in apps/node/bench/all-commands.
+// Hot path: writes replies from the elements stored in a listpack; benchmark in apps/node/bench/all-commands.
 
 import { Listpack } from '@slotmesh/collections';
 import type { ReplyWriter } from '@slotmesh/resp';

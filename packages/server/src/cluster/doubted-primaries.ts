@@ -1,4 +1,4 @@
-// Shards with durable writes elect a successor without the other nodes. A node that has lost that successor goes on naming the former
+// Shards with durable writes elect a successor without the other nodes. A node that cannot reach that successor continues to name the former
 // primary, also while it serves its own shard and reaches most primaries.
 
 import type { ShardRecord } from '@slotmesh/durability';
