@@ -590,6 +590,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/rdb':
         specifier: workspace:^
         version: link:../rdb
@@ -620,9 +623,6 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
-      '@slotmesh/machine':
-        specifier: workspace:^
-        version: link:../machine
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics

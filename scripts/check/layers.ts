@@ -37,7 +37,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['machine', pure()],
   ['replication', pure('machine', 'resp')],
   ['slot-store', pure('crc16-slots')],
-  ['migration', pure('crc16-slots', 'resp', 'rdb', 'slot-store')],
+  ['migration', pure('crc16-slots', 'resp', 'machine', 'rdb', 'slot-store')],
   ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
   ['topology', pure('crc16-slots')],
   ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file', 'kernels')],
@@ -57,7 +57,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     'proxy-core',
     pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics'),
   ],
-  ['observer', pure('crc16-slots', 'resp', 'machine', 'migration', 'metrics', 'router')],
+  ['observer', pure('crc16-slots', 'resp', 'migration', 'metrics', 'router')],
   [
     'commands',
     pure(

@@ -30,13 +30,19 @@ export interface HealthReport {
   readonly notes?: readonly Finding[];
 }
 
-/** Scripts wait for the status `ok`, and waiting changes no placement. So its risks are notes, unless `isPlacementStrict`. */
+/**
+ * Scripts wait for the status `ok`, and waiting changes no placement. So its risks are notes, unless `isPlacementStrict`. The automation
+ * may be waiting for such a script, as in a rolling restart, so that is a note too.
+ */
 export function healthReportOf(
   nodes: readonly SurveyedNode[],
   all: readonly Finding[],
   isPlacementStrict = false,
 ): HealthReport {
-  const notes = all.filter(({ code }) => code === 'SINGLE_POINT_OF_FAILURE' && !isPlacementStrict);
+  const notes = all.filter(
+    ({ code }) =>
+      code === 'AUTOMATION_WAITS' || (code === 'SINGLE_POINT_OF_FAILURE' && !isPlacementStrict),
+  );
   const findings = all.filter((one) => !notes.includes(one));
   const isWorkingReplicaOf = (id: string) => (node: SurveyedNode) =>
     node.primary === id && node.report?.info.get('master_link_status') === 'up';

@@ -41,6 +41,8 @@ const FLAGS = {
   'dry-run': SWITCH,
   'time-limit': TEXT,
   replicas: TEXT,
+  shards: TEXT,
+  'no-wait': SWITCH,
   replica: SWITCH,
   'replica-of': TEXT,
   force: SWITCH,
@@ -137,6 +139,8 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
   ['failover', { flags: ['from', 'force', 'takeover'], operandsMax: 1, read: readFailover }],
   ['durable', { flags: ['discard'], operandsMax: 2, read: readDurable }],
   ['recover', { flags: ['keep', 'discard'], read: readRecover }],
+  ['scale', { flags: ['shards', 'replicas', 'no-wait'], read: readScale }],
+  ['automation', { flags: [], operandsMax: 1, isUnasked: true, read: readAutomation }],
   [
     'rebalance',
     {
@@ -311,6 +315,21 @@ async function readRecover({ values }: CommandLine): Promise<ToolCommand> {
     keep: await namesOf(values.keep),
     discard: await namesOf(values.discard),
   };
+}
+
+function readScale({ values }: CommandLine): ToolCommand {
+  const [shards, replicas] = [numberOf(values, 'shards'), replicasOf(values)];
+  required(shards ?? replicas, 'scale needs --shards or --replicas');
+  if (shards !== undefined && !(Number.isInteger(shards) && shards > 0)) {
+    throw new UsageError(`--shards must be a whole number from 1 on, not ${shards}`);
+  }
+  const waits = !values['no-wait'];
+  return { name: 'scale', ...given('shards', shards), ...given('replicas', replicas), waits };
+}
+
+function readAutomation({ operands: [mode] }: CommandLine): ToolCommand {
+  if (mode === 'pause' || mode === 'resume') return { name: 'automation', mode };
+  throw new UsageError('automation needs ADDRESS and pause or resume');
 }
 
 function namesOf(words: readonly string[] = []): Promise<NodeName[]> {

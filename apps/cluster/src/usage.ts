@@ -79,6 +79,23 @@ const COMMANDS: readonly CommandHelp[] = [
   --discard NODE             gives up the data of this node, although they are better`,
   },
   {
+    name: 'scale',
+    operands: 'ADDRESS [--shards N] [--replicas N] [--no-wait]',
+    summary:
+      'Changes the shape of a cluster that runs with --join, and names the nodes that may stop.',
+    example: '127.0.0.1:7000 --shards 4',
+    options: `
+  --shards N                 the wanted number of shards
+  --replicas N               the wanted number of replicas of each
+  --no-wait                  ends when the nodes have saved the wish, before any of them may stop`,
+  },
+  {
+    name: 'automation',
+    operands: 'ADDRESS pause | resume',
+    summary: 'Stops a cluster that runs with --join from changing itself, or lets it continue.',
+    example: '127.0.0.1:7000 pause',
+  },
+  {
     name: 'rebalance',
     operands: 'ADDRESS [--strategy NAME] [--weight NODE=N]... [--watch]',
     summary: 'Moves slots so that every primary has its share.',

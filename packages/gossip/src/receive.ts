@@ -26,6 +26,7 @@ import { sendPing } from './links/ping.ts';
 import { onOwnIdAnswer, onOwnIdPing } from './membership/duplicate-id.ts';
 import { acceptMeet, completeHandshake } from './membership/handshake.ts';
 import { copyFlags, isStaleConfig, updateRole } from './membership/role.ts';
+import { isOfOtherCluster } from './messages/cluster-id.ts';
 import { processExtensions } from './messages/extensions.ts';
 import { isSaneEpoch, observeHeader, takeConfigEpoch } from './messages/header.ts';
 import { identityEntry } from './messages/process-identity.ts';
@@ -179,7 +180,7 @@ function dispatch(
   sender: NodeIndex,
   message: BusMessage,
 ): void {
-  if (sender === NO_NODE && !isPing(message)) {
+  if (sender === NO_NODE && (!isPing(message) || isOfOtherCluster(context, message))) {
     context.ignore('unknownSender');
     return;
   }

@@ -20,6 +20,7 @@ export function checkConf(conf: NodesConf): void {
   if (conf.stoppedAt !== undefined) checkStop(conf.stoppedAt);
   if (conf.starts !== undefined) checkStarts(conf.starts);
   if (conf.votes !== undefined) checkVotes(conf.votes);
+  if (conf.cluster !== undefined) checkCluster(conf.cluster);
   checkNodes(conf.nodes);
 }
 
@@ -29,15 +30,22 @@ export function checkDurable(word: string, line = 0): string {
   throw new NodesConfError('BAD_VARS', line, 'the state of durable writes is not one plain word');
 }
 
-/** Returns the word. */
+/** Returns the word. `subject` has its verb. */
+function checkWord(word: string, pattern: RegExp, subject: string, line: number): string {
+  if (typeof word === 'string' && pattern.test(word)) return word;
+  throw new NodesConfError('BAD_VARS', line, `${subject} not one plain word`);
+}
+
 export function checkStop(word: string, line = 0): string {
-  if (typeof word === 'string' && /^[\w/]+$/.test(word)) return word;
-  throw new NodesConfError('BAD_VARS', line, 'the position of the last stop is not one plain word');
+  return checkWord(word, /^[\w/]+$/, 'the position of the last stop is', line);
 }
 
 export function checkStarts(word: string, line = 0): string {
-  if (typeof word === 'string' && /^[\w/;-]+$/.test(word)) return word;
-  throw new NodesConfError('BAD_VARS', line, 'the positions of the starts are not one plain word');
+  return checkWord(word, /^[\w/;-]+$/, 'the positions of the starts are', line);
+}
+
+export function checkCluster(word: string, line = 0): string {
+  return checkWord(word, /^[\w/;.:+-]+$/, 'the record of the cluster is', line);
 }
 
 /** `lineOf` gives the line of a node of the list, 0 where there are no lines. */

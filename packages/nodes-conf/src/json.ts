@@ -22,6 +22,7 @@ export interface NodesConfJson {
   readonly stoppedAt?: string;
   readonly starts?: string;
   readonly votes?: string;
+  readonly cluster?: string;
 }
 
 /** The configuration as a value that JSON can hold. */
@@ -40,6 +41,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     ...(stoppedAt && { stoppedAt }),
     ...(starts && { starts }),
     ...(votes && { votes }),
+    ...(conf.cluster && { cluster: conf.cluster }),
   };
 }
 
@@ -61,6 +63,7 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     ...(fields.has('stoppedAt') && { stoppedAt: text(fields.get('stoppedAt'), 'stoppedAt') }),
     ...(fields.has('starts') && { starts: text(fields.get('starts'), 'starts') }),
     ...(fields.has('votes') && { votes: text(fields.get('votes'), 'votes') }),
+    ...(fields.has('cluster') && { cluster: text(fields.get('cluster'), 'cluster') }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);

@@ -26,6 +26,8 @@ export interface NodesConf {
   readonly starts?: string;
   /** This node's votes against primaries that still have slots: `<node id>/<epoch>`, joined by `;`. */
   readonly votes?: string;
+  /** The id and the wanted shape of a cluster that runs itself, as one word that the server reads. */
+  readonly cluster?: string;
 }
 
 /** A slot on its way to or from another node. */

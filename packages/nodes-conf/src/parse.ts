@@ -2,7 +2,7 @@
 // those of Redis and Valkey do not. Format: nodes.conf of Redis 3.0 to 8 and Valkey 7.2 to 9.
 
 import { wrongType } from '@slotmesh/crc16-slots/internal';
-import { checkDurable, checkNodes, checkStarts, checkStop } from './check.ts';
+import { checkCluster, checkDurable, checkNodes, checkStarts, checkStop } from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';
 import { readHandovers } from './handovers.ts';
@@ -26,6 +26,7 @@ export const VARS = {
   stoppedAt: 'slotmesh-stopped',
   starts: 'slotmesh-starts',
   votes: 'slotmesh-votes',
+  cluster: 'slotmesh-cluster',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -167,6 +168,7 @@ export function readVars(
   const stoppedAt = vars.get(VARS.stoppedAt);
   const starts = vars.get(VARS.starts);
   const votes = vars.get(VARS.votes);
+  const cluster = vars.get(VARS.cluster);
   return {
     currentEpoch,
     lastVoteEpoch,
@@ -176,6 +178,7 @@ export function readVars(
     ...(stoppedAt !== undefined && { stoppedAt: checkStop(stoppedAt, line) }),
     ...(starts !== undefined && { starts: checkStarts(starts, line) }),
     ...(votes !== undefined && { votes: checkVotes(votes, line) }),
+    ...(cluster !== undefined && { cluster: checkCluster(cluster, line) }),
   };
 }
 

@@ -4,10 +4,10 @@ import { addServer, type MetricFamily, MetricsPage, parseInfo } from '@slotmesh/
 import type { ClusterTask } from '@slotmesh/migration';
 import type { SurveyedNode } from '@slotmesh/migration/operator';
 import { textOf } from '@slotmesh/resp/internal';
-import type { Access } from './nodes/link.ts';
+import type { Access } from './nodes/access.ts';
+import { newRunner, type TaskRunner } from './nodes/access.ts';
 import { type AddressBook, Membership, SURVEY_REPLY_MS_MAX } from './nodes/membership.ts';
 import { failureOf } from './nodes/replies.ts';
-import { TaskRunner } from './nodes/task-runner.ts';
 
 /** Other servers ignore the section `slotmesh`. */
 const STATISTICS = [
@@ -29,7 +29,7 @@ export class Scraper {
   readonly #waiting: ((text: string) => void)[] = [];
 
   constructor(access: Access, book: AddressBook) {
-    this.#runner = new TaskRunner(access);
+    this.#runner = newRunner(access);
     this.#membership = new Membership(book);
   }
 

@@ -17,6 +17,10 @@ export function notReadyReason(server: ServerParts): string | null {
   if (state !== 'running' || persistence.isLoading) return 'the data are being loaded';
   if (cluster?.definitions?.isComparing) return 'users and functions are being compared';
   if (processor.availability.isBusy) return 'a slow script is running';
+  // A retired node must not hold up a rollout.
+  if (cluster?.automation?.isRetired) return null;
+  const joining = cluster?.automation?.notReadyReason;
+  if (joining) return joining;
   if (cluster?.topology.clusterState === 'fail') return 'the cluster is down';
   if (cluster?.durable?.isDown) return 'the writes of this shard cannot become durable';
   if (cluster?.holdsLease === false) return 'this primary has no write lease';

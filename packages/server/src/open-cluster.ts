@@ -1,6 +1,8 @@
 // Makes a server a node of a cluster: opens nodes.conf, and connects the cluster's rules to the other parts of the server.
 
 import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+import { Automation } from './automation/automation.ts';
+import type { AutomationParts } from './automation/parts.ts';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';
 import { CutOffPrimary } from './cluster/cut-off-primary.ts';
@@ -31,7 +33,9 @@ interface ClusterSurroundings {
 }
 
 /** The one place where features of the cluster plug in. @throws StartError */
-function addFeatures(parts: CopyGuardParts & DurableParts & DefinitionSyncParts): void {
+function addFeatures(
+  parts: AutomationParts & CopyGuardParts & DurableParts & DefinitionSyncParts,
+): void {
   const { cluster } = parts;
   const copies = cluster.features.add(new CopyGuard(parts));
   cluster.copies = copies;
@@ -41,6 +45,8 @@ function addFeatures(parts: CopyGuardParts & DurableParts & DefinitionSyncParts)
   const definitions = cluster.features.add(new DefinitionSync(parts));
   cluster.definitions = definitions;
   definitions.open();
+  const automation = cluster.features.add(new Automation(parts));
+  if (automation.isOn) cluster.automation = automation;
 }
 
 /** From the call of `opened` on, the caller has to close the node. @throws StartError */

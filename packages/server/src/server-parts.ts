@@ -45,6 +45,7 @@ export type Started = (error: StartError | null) => void;
 /** See `Server`. */
 export interface ServerParts {
   readonly state: ServerState;
+  readonly notReadyReason: string | null;
   readonly config: Config;
   readonly port: number;
   readonly clients: Clients;

@@ -6,6 +6,7 @@ import type { AppendOnlyPort, ShutdownRequest } from '@slotmesh/commands';
 import { CommandProcessor, type Ports } from '@slotmesh/commands/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
 import { MemoryKeyspace } from '@slotmesh/keyspace/internal';
+import { checkJoinSettings } from './automation/settings.ts';
 import { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';
@@ -289,6 +290,7 @@ export class Server implements ServerParts {
       this.#aclFile?.loadAtStart();
       this.security.start();
       checkSyncSettings(this.config, this.security);
+      checkJoinSettings(this.config);
       if (this.config.isOn('cluster-enabled')) this.#startCluster();
       this.#listen();
       loading?.();
@@ -421,12 +423,17 @@ export class Server implements ServerParts {
       this.state = 'running';
       report(false);
     };
-    const end = (): void =>
-      this.processor.endScript(this.#shutdown.saves(request), () =>
-        this.#shutdown.prepare(request, prepared),
+    const automation = this.#cluster?.automation;
+    const end = (): void => {
+      const last = automation?.protectLastCopy(request) ?? request;
+      this.processor.endScript(this.#shutdown.saves(last), () =>
+        this.#shutdown.prepare(last, prepared),
       );
+    };
+    // With `--join`, a primary hands over first.
+    const first = automation && !request.now ? { ...request, failover: true } : request;
     if (this.#cluster === null) end();
-    else this.#cluster.departure.prepare(request, (mayEnd) => (mayEnd ? end() : prepared(false)));
+    else this.#cluster.departure.prepare(first, (mayEnd) => (mayEnd ? end() : prepared(false)));
   }
 
   /** Ends the server as the death of its process would, as far as that is possible: nothing is saved, and connections break. */

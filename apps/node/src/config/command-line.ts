@@ -18,6 +18,14 @@ export type CommandLine =
       readonly options: string;
     };
 
+/** Short names of the directives of a cluster that runs itself. */
+const JOIN_FLAG = /^(join|shards|replicas|durable)(?:[= ]|$)/;
+/** What these flags mean without a value. */
+const IMPLIED_VALUES: ReadonlyMap<string, string> = new Map([
+  ['--save', '""'],
+  ['--durable', 'yes'],
+]);
+
 /** Parses the arguments after the program's name. */
 export function parseCommandLine(args: readonly string[], workingDirectory: string): CommandLine {
   if (args.length === 1 && (args[0] === '-v' || args[0] === '--version'))
@@ -50,11 +58,13 @@ function optionLines(args: readonly string[]): string {
   let nameMayFollow = true;
   args.forEach((arg, i) => {
     if (nameMayFollow && arg.startsWith('--')) {
-      const isBareName = splitArguments(arg)?.length === 1;
-      const saveAlone =
-        arg.toLowerCase() === '--save' && (i === args.length - 1 || args[i + 1].startsWith('--'));
-      lines.push(arg.slice(2) + (isBareName && saveAlone ? ' ""' : ''));
-      nameMayFollow = !isBareName || saveAlone;
+      const line = arg.slice(2).replace(JOIN_FLAG, 'slotmesh-$1 ').trimEnd();
+      const isBareName = splitArguments(`--${line}`)?.length === 1;
+      const isAlone = i === args.length - 1 || args[i + 1].startsWith('--');
+      const implied = isAlone ? IMPLIED_VALUES.get(arg.toLowerCase()) : undefined;
+      if (/^--join\b/.test(arg)) lines.push('cluster-enabled yes');
+      lines.push(implied === undefined ? line : `${line} ${implied}`);
+      nameMayFollow = !isBareName || implied !== undefined;
     } else {
       lines.push(`${lines.pop() ?? ''} ${quoted(arg)}`);
       nameMayFollow = true;

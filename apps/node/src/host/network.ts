@@ -1,5 +1,6 @@
 // The connections of a node: plain, with certificates, or with the shared secret. The server says which.
 
+import { lookup } from 'node:dns';
 import type { Socket } from 'node:net';
 import { listenForSockets, TlsClient } from '@slotmesh/io';
 import { Connection } from '@slotmesh/io/internal';
@@ -52,6 +53,15 @@ export class NodeNetwork implements HostNetwork {
       ...(secret !== undefined && { tls: this.#clientWith(secret) }),
     };
     return Connection.open(target, handler);
+  }
+
+  /** A machine with both kinds of addresses often listens only on IPv4, and every address of the answer is waited for. */
+  resolve(name: string, done: (addresses: readonly string[]) => void): void {
+    lookup(name, { all: true }, (error, found) => {
+      const all = error === null ? found : [];
+      const ipv4 = all.filter(({ family }) => family === 4);
+      done((ipv4.length > 0 ? ipv4 : all).map(({ address }) => address));
+    });
   }
 
   listen(services: readonly Service[]): Service | null {

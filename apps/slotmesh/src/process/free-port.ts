@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { nextFreePort } from '../ports.ts';
 
-/** `-` reads more options from standard input. */
-const MAY_CHOOSE_PORT = /^--(port|include)([\s=]|$)|^-$/i;
+/** `-` reads more options from standard input. With `--join`, other nodes rely on the port. */
+const MAY_CHOOSE_PORT = /^--(port|include|(slotmesh-)?join)([\s=]|$)|^-$/i;
 const STARTS_NOTHING = /^(-h|--help|--version)$/;
 
 /** The arguments of a server, with the next free port if its own is taken and the user has not chosen one. */
@@ -25,7 +25,7 @@ export async function withFreePort(
 function isPortChosen(args: readonly string[]): boolean {
   if (args.some((arg) => MAY_CHOOSE_PORT.test(arg))) return true;
   const [file = '-'] = args;
-  return !file.startsWith('-') && /^\s*(port|include)\s/im.test(readText(file));
+  return !file.startsWith('-') && /^\s*(port|include|slotmesh-join)\s/im.test(readText(file));
 }
 
 /** '' if the file cannot be read: the server says why. */

@@ -19,6 +19,8 @@ const CLUSTER_COMMANDS = [
   'failover',
   'durable',
   'recover',
+  'scale',
+  'automation',
   'rebalance',
   'move',
   'fix',

@@ -6,6 +6,9 @@ export const USAGE: string = `Usage: slotmesh [/path/to/redis.conf] [--directive
 Without a command it starts one server, on port 6379 or the next free one. It takes the configuration
 files and options of redis-server.
 
+With the same line on every machine, the servers form a cluster and heal it by themselves:
+  slotmesh --join db1,db2,db3 --shards 1 --replicas 2 --durable --requirepass SECRET
+
 Commands that start something:
   cluster                a local cluster, with a proxy and a dashboard
   proxy --cluster ADDR   a proxy: any cluster on one port, for every client
@@ -23,6 +26,8 @@ Commands for a running cluster, with the address of any node, such as 127.0.0.1:
   failover ADDR [NODE]   promotes a replica
   durable ADDR on|off    on: no failover loses an acknowledged write
   recover ADDR           brings back shards that are down
+  scale ADDR --shards N  changes the shape of a cluster whose nodes run with --join
+  automation ADDR pause  stops such a cluster from changing itself, until 'resume'
   rebalance ADDR         moves slots so that every primary has its share
   move ADDR              moves slots from one primary to another
   fix ADDR               gives every slot one owner
@@ -45,6 +50,10 @@ Example:
   slotmesh node --port 7000 --cluster-enabled yes --appendonly yes
 
   --directive value  any directive of redis.conf; it overrides the file
+  --join HOST,...    founds or joins a cluster with these nodes; a name stands for all its addresses
+  --shards N         with --join: the shards of a new cluster
+  --replicas N       with --join: the replicas of each shard (default 0)
+  --durable          with --join: no failover loses an acknowledged write
   -                  reads more directives from standard input
   -v, --version
   -h, --help

@@ -82,6 +82,15 @@ export const CLUSTER = [
         arguments: [SLOT_RANGES],
       },
       {
+        name: 'automation',
+        arity: -3,
+        flags: 'admin noscript stale no_multi',
+        since: '9.0.0',
+        summary: 'Carries the messages between the nodes of a cluster that runs itself',
+        complexity: 'O(N), N nodes',
+        arguments: [arg('word', 'string', { flags: 'multiple' })],
+      },
+      {
         name: 'bumpepoch',
         arity: 2,
         flags: 'admin stale no_async_loading',

@@ -17,6 +17,12 @@ import { isRedirected } from '../services/blocking/pause.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ServerState } from './server-state.ts';
 
+const FOUNDING = 'CLUSTERDOWN The cluster is being founded';
+
+function touchesKeys({ keys, flags }: Command): boolean {
+  return keys.length > 0 || (flags & CommandFlag.write) !== 0;
+}
+
 /** Flags of the command; EXEC has those of its queued commands as well. */
 function flagsOf(session: Session, command: Command): number {
   const isExec = (command.flags & CommandFlag.exec) !== 0;
@@ -73,6 +79,7 @@ export function stateRefusal(
   }
   const isStarting = server.availability.isLoading || server.availability.isComparing;
   if (isStarting && lacks(session, command, CommandFlag.loading)) return LOADING;
+  if (server.availability.isFounding && touchesKeys(command)) return FOUNDING;
   return server.durableReplies?.refusal(command) ?? null;
 }
 

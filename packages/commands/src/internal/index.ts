@@ -10,6 +10,7 @@ export { DatasetWriter } from '../dataset/writer.ts';
 export type { ServedCommands } from '../engine/processor.ts';
 export { commandsWith } from '../extended-commands.ts';
 export { ExtensionError } from '../extensions/check-extension.ts';
+export type { AutomationPort } from '../ports/automation-port.ts';
 export type { ClusterPort, CutOffPort } from '../ports/cluster-port.ts';
 export type { PersistenceFacts, PersistencePort } from '../ports/persistence-port.ts';
 export type { AuthPort, ClockPort, Ports, ServerFacts, ServerPort } from '../ports/ports.ts';

@@ -12,6 +12,7 @@ import type {
   Topology,
 } from '@slotmesh/topology';
 import type { Session } from '../sessions/session.ts';
+import type { AutomationPort } from './automation-port.ts';
 import type { DefinitionsPort } from './definitions-port.ts';
 import type { DurablePort } from './durable-port.ts';
 
@@ -87,6 +88,8 @@ export interface ClusterPort {
   readonly durable?: DurablePort | null;
   /** Null or missing: this node never sends clients away. */
   readonly cutOff?: CutOffPort | null;
+  /** Null or missing: this node does not run with `--join`. */
+  readonly automation?: AutomationPort | null;
   /** This node's own replication offset. */
   readonly replicationOffset: number;
   /** The failure reports about a node that have not expired. */

@@ -39,6 +39,8 @@ export class Availability {
   isLoading = false;
   /** The node has started, and has not compared its users and libraries with those of the cluster yet. */
   isComparing = false;
+  /** The cluster is being founded, and may still be given up. */
+  isFounding = false;
   /** The last save has failed, so that later changes could be lost. */
   isUnsaved = false;
   /** Why the append-only file cannot be written, or null. */
@@ -68,6 +70,7 @@ export class Availability {
     this.isDemoted = this.isReplica && replication?.failover?.state !== 'failover-in-progress';
     this.isLoading = ports.persistence?.isLoading ?? false;
     this.isComparing = ports.cluster?.definitions?.isComparing ?? false;
+    this.isFounding = ports.cluster?.automation?.isFounding ?? false;
     this.isUnsaved = ports.persistence?.isFailing ?? false;
     this.fileFailure = appendOnly?.failure ?? null;
     if (this.isReplica !== wasReplica) this.updateExpiry();
@@ -82,6 +85,7 @@ export class Availability {
       this.isReplica ||
       this.isLoading ||
       this.isComparing ||
+      this.isFounding ||
       this.isUnsaved ||
       this.isReadOnly ||
       this.fileFailure !== null ||

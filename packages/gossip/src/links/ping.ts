@@ -9,6 +9,7 @@ import {
 } from '@slotmesh/cluster-bus';
 import { type LinkId, NO_LINK, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { answerMarks } from '../lease/lease-answers.ts';
+import { clusterIdEntry } from '../messages/cluster-id.ts';
 import { extensionsFor } from '../messages/extensions.ts';
 import { gossipSection } from '../messages/gossip-section.ts';
 import { buildHeader } from '../messages/header.ts';
@@ -45,6 +46,7 @@ export function sendPing(
   const gossip = gossipSection(context, receiver);
   for (const entry of more) gossip.push(entry);
   if (kind !== 'pong' && isDuplicateProbe(context, receiver)) gossip.push(identityEntry(context));
+  if (context.options.clusterId) gossip.push(clusterIdEntry(context.options.clusterId));
   context.send(link, {
     kind,
     // A PONG on this node's own link is a broadcast, not an answer.

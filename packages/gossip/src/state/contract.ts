@@ -192,6 +192,8 @@ export interface GossipOptions {
   readonly pingIntervalMs?: number;
   /** cluster-message-gossip-perc: the share of all nodes that a message gossips about. Default: 10. */
   readonly gossipPercent?: number;
+  /** Unknown nodes of other clusters get no answer. '': this node has no cluster yet, and answers only nodes without an id. */
+  readonly clusterId?: string | undefined;
   /** For tests: open no links. */
   readonly noReconnection?: boolean;
   /** For tests: ping no random member. */

@@ -93,6 +93,7 @@ function* moveOne(parts: MigrationParts, { from, to, keys }: CountedMove): Clust
       if (parts.isStopped()) return;
       const refusal = yield* moveAtomically(parts, dialect, { from, to, slots });
       if (refusal !== null) {
+        if (parts.isAtomicOnly) throw new MigrationError('COMMAND_REFUSED', refusal);
         parts.note(`Moving key by key, because the atomic migration is refused: ${refusal}.`);
         break;
       }

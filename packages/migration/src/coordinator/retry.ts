@@ -16,6 +16,8 @@ export interface MigrationParts {
   /** Whether the run was cancelled, or has reached its time limit. */
   readonly isStopped: () => boolean;
   readonly note: (text: string) => void;
+  /** A refused atomic migration is an error. A failover can lose keys that move one by one. */
+  readonly isAtomicOnly?: boolean;
 }
 
 const RETRY_DELAY_MS = 250;

@@ -1,5 +1,5 @@
 /**
- * What an operator does to a whole cluster: creating, checking, resharding and backing it up. No server runs this code.
+ * What an operator does to a whole cluster: creating, checking, resharding and backing it up. A server runs this code only with `--join`.
  *
  * `ClusterAdmin` has the commands of `slotmesh-cluster`. `plan` reads the nodes and returns the steps that are missing, and the
  * plan's `start` does them. After each step it reads the nodes again, so it needs no memory of an earlier run. `backup` also

@@ -4,9 +4,9 @@
 
 import { MigrationCoordinator, type SlotMove } from '@slotmesh/migration';
 import { type AdminOptions, type AdminTask, ClusterAdmin } from '@slotmesh/migration/operator';
-import type { Access } from '../nodes/link.ts';
+import type { Access } from '../nodes/access.ts';
+import { newRunner, type TaskRunner } from '../nodes/access.ts';
 import type { AddressBook } from '../nodes/membership.ts';
-import { TaskRunner } from '../nodes/task-runner.ts';
 import type { Action, Operation } from '../view/actions.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type { ViewStore } from '../view/store.ts';
@@ -44,7 +44,7 @@ export class Operator {
     this.#book = book;
     this.#store = store;
     this.#timeline = timeline;
-    this.#runner = new TaskRunner(access);
+    this.#runner = newRunner(access);
   }
 
   /** Returns why the action is refused, or null if it has begun. */
@@ -170,7 +170,7 @@ export class Operator {
 
   #steer(how: Steering, source: string): string | null {
     if (this.#steering !== null) return 'another action on a migration is running';
-    const runner = new TaskRunner(this.#access);
+    const runner = newRunner(this.#access);
     this.#steering = runner;
     const admin = new ClusterAdmin({ seeds: this.#book.addresses, timeLimitMs: STEERING_MS_MAX });
     runner.run(steerMigrations(admin, how, source), (outcome) => {

@@ -3,7 +3,7 @@
 import type { ClusterTask } from '@slotmesh/migration';
 import type { ClusterAdmin, SurveyedNode } from '@slotmesh/migration/operator';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
-import type { Command } from '../nodes/link.ts';
+import type { Command } from '../nodes/access.ts';
 import { failureOf } from '../nodes/replies.ts';
 import { listMigrationsOn } from '../watch/migrations.ts';
 import { productOf } from '../watch/server-name.ts';

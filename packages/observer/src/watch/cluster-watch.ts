@@ -5,7 +5,7 @@
 
 import { SlotFinder } from '@slotmesh/router';
 import type { ObserverHost } from '../api.ts';
-import type { Access } from '../nodes/link.ts';
+import type { Access } from '../nodes/access.ts';
 import { type AddressBook, Membership } from '../nodes/membership.ts';
 import type { ViewStore } from '../view/store.ts';
 import { EMPTY_VIEW } from '../view/update.ts';

@@ -2,7 +2,7 @@
 
 import type { ClusterReply } from '@slotmesh/migration';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
-import type { Command } from '../nodes/link.ts';
+import type { Command } from '../nodes/access.ts';
 import { numberOf } from '../nodes/replies.ts';
 import type { Occurrence } from './timeline.ts';
 

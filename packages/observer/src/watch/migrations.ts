@@ -3,7 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ClusterReply, ClusterView } from '@slotmesh/migration';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
-import type { Command } from '../nodes/link.ts';
+import type { Command } from '../nodes/access.ts';
 import { numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type { MigrationView } from '../view/view.ts';

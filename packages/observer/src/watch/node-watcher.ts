@@ -16,9 +16,9 @@ import {
 } from '@slotmesh/migration';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { fieldsOf, type Info, infoOf, textOf } from '@slotmesh/resp/internal';
-import type { Access, Command } from '../nodes/link.ts';
+import type { Access, Command } from '../nodes/access.ts';
+import { newRunner, type TaskRunner } from '../nodes/access.ts';
 import { failureOf, numberOf } from '../nodes/replies.ts';
-import { TaskRunner } from '../nodes/task-runner.ts';
 import type { MigrationView } from '../view/view.ts';
 import { EventFeed } from './event-feed.ts';
 import type { HeatMap } from './heat-map.ts';
@@ -83,7 +83,7 @@ export class NodeWatcher {
   constructor(address: NodeAddress, parts: WatcherParts) {
     this.#address = address;
     this.#parts = parts;
-    this.#runner = new TaskRunner(parts.access);
+    this.#runner = newRunner(parts.access);
     this.sweep = new SlotSweep(parts.access.host.time, parts.heat);
   }
 

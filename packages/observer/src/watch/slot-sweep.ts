@@ -7,7 +7,7 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { ClusterReply, ClusterTask } from '@slotmesh/migration';
 import { type Info, listOf, textOf } from '@slotmesh/resp/internal';
 import type { ObserverHost } from '../api.ts';
-import type { Command } from '../nodes/link.ts';
+import type { Command } from '../nodes/access.ts';
 import { failureOf, numberOf } from '../nodes/replies.ts';
 import { HEAT_INTERVAL_MS, type HeatMap, type SlotFigures } from './heat-map.ts';
 import { productOf } from './server-name.ts';

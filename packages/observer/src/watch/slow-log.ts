@@ -4,7 +4,7 @@ import type { ClusterReply } from '@slotmesh/migration';
 import { CommandDecoder, encodeCommand, type Reply } from '@slotmesh/resp';
 import { listOf, textOf } from '@slotmesh/resp/internal';
 import type { SlotFinder } from '@slotmesh/router';
-import { CLIENT_NAME, type Command } from '../nodes/link.ts';
+import { CLIENT_NAME, type Command } from '../nodes/access.ts';
 import { numberOf } from '../nodes/replies.ts';
 import type { SlowCommand } from '../view/view.ts';
 

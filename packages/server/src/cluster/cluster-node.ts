@@ -15,12 +15,11 @@ import {
   type RouteRequest,
 } from '@slotmesh/cluster-core';
 import { ClusterCore, type Probe } from '@slotmesh/cluster-core/internal';
-import type { DefinitionsPort, DurablePort, Session } from '@slotmesh/commands';
+import type { DefinitionsPort, Session } from '@slotmesh/commands';
 import type { ClusterPort, CutOffPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { Durability } from '@slotmesh/durability';
 import type { Random } from '@slotmesh/machine';
-import type { SaveState, SlotCommit } from '@slotmesh/migration';
+import type { SaveState } from '@slotmesh/migration';
 import {
   type BusTypeCount,
   type EndpointType,
@@ -47,6 +46,7 @@ import { clusterOptions } from './cluster-options.ts';
 import type { CopiesPort } from './copies-port.ts';
 import { Departure } from './departure.ts';
 import { EventFeed } from './event-feed.ts';
+import type { DurableWrites, SelfManagement } from './feature-ports.ts';
 import { Features, MODULE_ID } from './features.ts';
 import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
@@ -90,17 +90,6 @@ export interface ClusterNodeParts {
   readonly settled?: () => void;
 }
 
-/** What commands, elections, migrations and hosts ask durable writes. */
-interface DurableWrites extends DurablePort {
-  /** The rules, to be read only. */
-  readonly machine: Durability;
-  readonly dataId: string;
-  /** Whether this replica has every acknowledged write. Null while nothing is promised. */
-  readonly isMember: boolean | null;
-  /** What hands these slots over; undefined while the mode is off. */
-  commitOf(name: string, slots: SlotSet): SlotCommit | undefined;
-}
-
 /** A server as a node of a cluster. */
 export class ClusterNode implements ClusterPort, Stage {
   readonly bus: ClusterBus<Connection>;
@@ -114,6 +103,7 @@ export class ClusterNode implements ClusterPort, Stage {
   durable: DurableWrites | null = null;
   cutOff: CutOffPort | null = null;
   copies: CopiesPort | null = null;
+  automation: SelfManagement | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;

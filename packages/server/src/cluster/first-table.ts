@@ -51,6 +51,7 @@ export function firstTable(
     file.loadedDurable = conf.durable ?? '';
     file.loadedStop = conf.stoppedAt;
     file.loadedStarts = conf.starts;
+    file.loadedCluster = conf.cluster;
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
     saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });

@@ -28,6 +28,8 @@ export class TableFile extends ReplacedFile {
   loadedStop: string | undefined;
   /** See `NodesConf.starts`. */
   loadedStarts: string | undefined;
+  /** See `NodesConf.cluster`. */
+  loadedCluster: string | undefined;
   readonly #lock: FileLock;
 
   /** Locks the file, and deletes what a crash has left beside it. Throws a FileFailure. */

@@ -214,6 +214,8 @@ function followsLeader({ server, facts }: OrderParts): boolean {
 
 /** A leader has everything that its replicas have. */
 function leaveRefusal(parts: OrderParts): string | null {
+  // A cluster that is being founded has taken no write.
+  if (parts.cluster.automation?.isFounding) return null;
   if (parts.machine.role === 'outsider' || followsLeader(parts)) return null;
   return 'This node may have the last copy of acknowledged writes. Wait until it follows a primary, or turn durable writes off';
 }

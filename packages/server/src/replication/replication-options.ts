@@ -3,6 +3,7 @@
 import type { ReplicationOptions } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
 import { replicaPort } from '../security/node-ports.ts';
+import { nodePassword } from '../security/peer-check.ts';
 
 /** Between two attempts to reach the primary. */
 const RECONNECT_MS = 1000;
@@ -35,7 +36,11 @@ export function replicationOptions(
     timeoutMs: config.number('repl-timeout') * 1000,
     pingPeriodMs: config.number('repl-ping-replica-period') * 1000,
     disklessSync: config.isOn('repl-diskless-sync'),
-    disklessSyncDelayMs: config.number('repl-diskless-sync-delay') * 1000,
+    // The delay lets replicas share a snapshot. An empty one costs nothing, and a founding waits for it.
+    get disklessSyncDelayMs() {
+      const isFree = config.text('slotmesh-join') !== '' && isEmpty();
+      return isFree ? 0 : config.number('repl-diskless-sync-delay') * 1000;
+    },
     disklessSyncReplicasMax: config.number('repl-diskless-sync-max-replicas'),
     // Asked when a snapshot begins. With `swapdb` the old data are to stay until the new are there, which is what a
     // file does.
@@ -48,7 +53,7 @@ export function replicationOptions(
     goodReplicaLagMs: config.number('min-replicas-max-lag') * 1000,
     reconnectMs: RECONNECT_MS,
     user: config.text('masteruser') || null,
-    password: config.text('masterauth') || null,
+    password: nodePassword(config) || null,
     announcePort: replicaPort(config),
     announceHost: config.text('replica-announce-ip') || null,
     get announceNodeId() {

@@ -48,6 +48,8 @@ export interface HostNetwork {
    * opened: the host has logged why, and everything is as it was before.
    */
   listen(services: readonly Service[]): Service | null;
+  /** Calls `done` in a later turn with the IP addresses of a name, or with none. Missing: a name stands for one address. */
+  resolve?(name: string, done: (addresses: readonly string[]) => void): void;
   /** Missing where there is no TLS: the server then refuses its directives, and the shared secret. */
   readonly certificates?: HostCertificates;
   /** Other threads read and write for new clients. */

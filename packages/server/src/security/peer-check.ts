@@ -59,9 +59,14 @@ export interface ExpectedPeer {
   rejected(reason: string): void;
 }
 
+/** Nodes with `--join` are started alike, so their own password stands in for `masterauth`. */
+export function nodePassword(config: Config): string {
+  return config.text('masterauth') || (config.text('slotmesh-join') && config.text('requirepass'));
+}
+
 /** The arguments of AUTH with which a node logs in at others. */
 export function nodeCredentials(config: Config): string[] {
-  const password = config.text('masterauth');
+  const password = nodePassword(config);
   const user = config.text('masteruser');
   return password === '' ? [] : user === '' ? [password] : [user, password];
 }

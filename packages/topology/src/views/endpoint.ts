@@ -19,6 +19,8 @@ export interface ViewOptions {
   readonly tlsClient?: boolean;
   /** The client is connected by IPv6, so it gets the IPv6 addresses that nodes announce for clients. */
   readonly ipv6Client?: boolean;
+  /** The client is another node, so it gets the addresses that nodes use among themselves. */
+  readonly nodeClient?: boolean;
   /** tls-cluster: {@link NodeAddress.port} is the TLS port. */
   readonly tlsCluster?: boolean;
   /** This node's replication offset in bytes. Default: the one in the table. */
@@ -36,6 +38,7 @@ export function clientAddress(
   node: NodeIndex,
   options: ViewOptions = {},
 ): NodeAddress {
+  if (options.nodeClient) return topology.addressOf(node);
   const { host, port, altPort, busPort } = topology.addressOf(node);
   const { clientIpv4, clientIpv6, clientPort, clientTlsPort } = topology.labelsOf(node);
   const { ipv6Client, tlsCluster } = options;

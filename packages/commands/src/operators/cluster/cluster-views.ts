@@ -54,7 +54,9 @@ function viewOptions(cluster: ClusterPort, context: CommandContext): ViewOptions
 }
 
 export const clusterNodesCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
-  reply.verbatim('txt', clusterNodesText(cluster.topology, viewOptions(cluster, context)));
+  const nodeClient = cluster.automation?.isOfSteward(context.session) ?? false;
+  const options = { ...viewOptions(cluster, context), nodeClient };
+  reply.verbatim('txt', clusterNodesText(cluster.topology, options));
 });
 
 const infoFormatter = new SectionFormatter('');

@@ -59,6 +59,11 @@ export function order(
   reply: ReplyWriter,
   command: OperatorCommand,
 ): void {
+  const refusal = cluster.automation?.refusal(context.session, command);
+  if (refusal) {
+    context.error(refusal);
+    return;
+  }
   const outcome = context.ordering(() => cluster.execute(command));
   if (!outcome.ok) {
     context.error(outcome.text);

@@ -1,4 +1,5 @@
 import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import { clusterAutomationCommand } from './automation.ts';
 import {
   askingCommand,
   clusterAddslotsCommand,
@@ -57,6 +58,7 @@ export const CLUSTER: FamilyHandlers<'cluster'> = {
   readwrite: readwriteCommand,
   'cluster|addslots': clusterAddslotsCommand,
   'cluster|addslotsrange': clusterAddslotsrangeCommand,
+  'cluster|automation': clusterAutomationCommand,
   'cluster|bumpepoch': clusterBumpepochCommand,
   'cluster|cancelslotmigrations': clusterCancelslotmigrationsCommand,
   'cluster|count-failure-reports': clusterCountFailureReportsCommand,

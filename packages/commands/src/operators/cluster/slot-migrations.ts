@@ -89,7 +89,7 @@ export const clusterMigrateslotsCommand: CommandHandler = inCluster(
       return;
     }
     answeringRefusals(context, () => {
-      const refusal = refusalOfMigrations(cluster);
+      const refusal = cluster.automation?.refusal(context.session) ?? refusalOfMigrations(cluster);
       if (refusal !== null) throw new SlotArgumentError(refusal);
       // All or nothing.
       for (const { slots, targetId } of movesOf(cluster, exports, args)) {

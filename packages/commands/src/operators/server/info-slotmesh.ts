@@ -40,6 +40,7 @@ function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): Inf
   if (holdsLease !== null) fields.push(['write_lease_held', holdsLease ? 1 : 0]);
   const durable = cluster.durable?.fields() ?? [];
   if (durable.length > 1) fields.push(...durable);
+  fields.push(...(cluster.automation?.fields() ?? []));
   for (const [kind, count] of cluster.events?.counts ?? []) {
     fields.push([`eventstat_${kind}`, [['count', count]]]);
   }

@@ -5,6 +5,12 @@ import type { CoordinatorOptions } from '../../coordinator/limits.ts';
 import { Run } from '../../coordinator/run.ts';
 import { type ClusterReply, type ClusterTask, NoReply } from '../../coordinator/task.ts';
 import type { FixOptions } from '../../plan/fix.ts';
+import {
+  type AutomationRequest,
+  type ScaleRequest,
+  scale,
+  switchAutomation,
+} from '../automation/orders.ts';
 import { backup } from '../backup/backup.ts';
 import type { BackupFolder } from '../backup/manifest.ts';
 import { restore } from '../backup/restore.ts';
@@ -32,6 +38,8 @@ export type AdminCommand =
   | RecoverRequest
   | RebalanceRequest
   | MoveRequest
+  | ScaleRequest
+  | AutomationRequest
   | ({ readonly name: 'fix' } & FixOptions)
   | { readonly name: 'backup' | 'restore'; readonly folder: BackupFolder };
 
@@ -77,6 +85,10 @@ export class ClusterAdmin {
         return of(yield* acceptLoss(run, command));
       case 'recover':
         return of(yield* recover(run, command));
+      case 'scale':
+        return of(yield* scale(run, command));
+      case 'automation':
+        return of(yield* switchAutomation(run, command));
       case 'backup':
         return of(yield* backup(run, command.folder));
       case 'restore':

@@ -12,6 +12,7 @@ import { readSlotLoads } from '../../coordinator/slot-loads.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { planRebalance } from '../../plan/rebalance.ts';
 import { briefly, count } from '../../plan/wording.ts';
+import { requireNoSteward } from '../automation/orders.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
 import { isDurable, KEEPER_COUNT } from './durable-state.ts';
@@ -45,6 +46,7 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
   if (node.slots.count > 0 && !isLive(node)) {
     refuse(`${node.name} has slots and does not answer. Start it, or run 'recover'`);
   }
+  if (node.slots.count > 0) requireNoSteward(nodes);
   refuseFor(harmOfRemoval(node, nodes));
   if (!others.some((one) => isLive(one) && one.primary === null)) {
     refuse(`${node.name} is the last primary`);

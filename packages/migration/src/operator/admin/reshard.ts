@@ -19,12 +19,13 @@ import {
 } from '../../plan/rebalance.ts';
 import { RebalanceTrigger } from '../../plan/rebalance-trigger.ts';
 import { briefly } from '../../plan/wording.ts';
+import { hasSteward, requireNoSteward } from '../automation/orders.ts';
 import { knowNoCluster, refuseNoCluster } from '../recovery/no-cluster.ts';
 import { AdminError, refuse } from './errors.ts';
 import { findNode, type NodeName } from './node-names.ts';
 import { requireMovable } from './service-guards.ts';
 import type { AdminPlan } from './steps.ts';
-import { isLive, refuseProxy, type SurveyedNode, surveyWhole } from './survey.ts';
+import { isLive, ownersOf, refuseProxy, type SurveyedNode, surveyWhole } from './survey.ts';
 
 export interface RebalanceRequest extends RebalanceOptions {
   readonly name: 'rebalance';
@@ -64,6 +65,7 @@ export function* move(run: Run, request: MoveRequest): ClusterTask<AdminPlan> {
   const isDone = to.slots.includes(request.slots);
   const from = yield* findNode(cluster, nodes, request.from, isDone ? 'node' : 'primary');
   const { slots } = request;
+  if (!isDone && (to.slots.count === 0 || slots.includes(from.slots))) requireNoSteward(nodes);
   if (!isDone) requireMovable(nodes, [{ from: from.id, to: to.id }]);
   const line = `Move slots ${briefly(slots)} from ${from.name} to ${to.name}.`;
   return yield* planOfMoves(run, [{ from: from.id, to: to.id, slots }], [line]);
@@ -76,6 +78,7 @@ export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<Adm
   for (const [name, weight] of request.weights) {
     // A primary that an earlier run has emptied may have become a replica.
     const { id } = yield* findNode(cluster, nodes, name, weight === 0 ? 'node' : 'primary');
+    if (weight === 0) requireNoSteward(nodes);
     weights.set(id, weight);
   }
   if (request.watch !== undefined) return planOfWatch(run, request, request.watch, weights);
@@ -93,7 +96,8 @@ function* readInput(
   { strategy = 'adaptive' }: RebalanceOptions,
   weights: ReadonlyMap<string, number>,
 ): ClusterTask<RebalanceInput> {
-  const primaries = nodes
+  // Where a steward keeps the shape, a primary without slots is a spare node.
+  const primaries = (hasSteward(nodes) ? ownersOf(nodes) : nodes)
     .filter((node) => isLive(node) && node.primary === null)
     .map(({ id, slots }) => ({ id, slots, weight: weights.get(id) ?? 1 }));
   return { primaries, loads: strategy === 'adaptive' ? yield* readSlotLoads(cluster) : {} };

@@ -137,7 +137,12 @@ function* converge(
   return run.result(false);
 }
 
-function* carryOut({ cluster }: Run, step: Step, ranAtMs: Map<string, number>): AdminTask<void> {
+/** `ranAtMs` must have an entry for the step. */
+export function* carryOut(
+  { cluster }: Run,
+  step: Step,
+  ranAtMs: Map<string, number>,
+): AdminTask<void> {
   if (step.kind === 'work') yield* step.run();
   if (step.kind !== 'send') return;
   if (cluster.nowMs - (ranAtMs.get(step.text) as number) < (step.repeatMs ?? REPEAT_MS)) return;

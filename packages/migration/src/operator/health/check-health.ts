@@ -11,6 +11,7 @@ import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '
 import { knowNoCluster } from '../recovery/no-cluster.ts';
 import { lostSlotsOf, shardsOf } from '../recovery/shards.ts';
 import { ADVICE, about } from './advice.ts';
+import { automationFindings } from './automation-health.ts';
 import { durableFindings } from './durable-health.ts';
 import type { Finding, FindingCode } from './finding.ts';
 import { mayHaveReplicas, nodeFindings } from './node-health.ts';
@@ -49,6 +50,7 @@ export function checkHealth(
     ...differentDatabases(live),
     ...differentExtensions(live),
     ...live.flatMap((node) => nodeFindings(node, nodes)),
+    ...automationFindings(live),
   ];
   const isFailure = ({ severity }: Finding) => Number(severity === 'failure');
   findings.sort((a, b) => isFailure(b) - isFailure(a));

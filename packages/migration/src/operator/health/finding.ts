@@ -37,6 +37,8 @@ export type FindingCode =
   | 'EXTENSIONS_DIFFER'
   /** The RDB file, the append-only file, nodes.conf, or the file of users or functions cannot be written. */
   | 'SAVE_FAILING'
+  /** A node with `--join` cannot take its next step yet. */
+  | 'AUTOMATION_WAITS'
   | 'MEMORY_NEAR_LIMIT';
 
 /** Something that is wrong with a cluster. */

@@ -1,6 +1,9 @@
 // The cluster and replication.
 
 import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { REPLICAS_MAX } from '@slotmesh/migration/internal';
+import { parseJoinList } from '../join-list.ts';
 import { directive } from './directive.ts';
 import {
   bool,
@@ -38,6 +41,11 @@ function nodename(value: string): string | null {
 function machineName(value: string): string | null {
   if (value.length <= HOSTNAME_MAX && /^[\w.:-]*$/.test(value)) return null;
   return `The name of a machine must have at most ${HOSTNAME_MAX} letters, digits, dots, colons, hyphens or underscores`;
+}
+
+function joinList(value: string): string | null {
+  const entries = parseJoinList(value);
+  return typeof entries === 'string' ? entries : null;
 }
 
 export const CLUSTER_DIRECTIVES = [
@@ -92,6 +100,11 @@ export const CLUSTER_DIRECTIVES = [
   directive('slotmesh-recovery-silence', bool('yes'), { used }),
   // Bytes per second of each atomic slot migration; 0 = no limit.
   directive('slotmesh-slot-migration-rate', memory(0, 0, ULONG_MAX), { used }),
+  directive('slotmesh-join', text('', joinList), { fixed, used }),
+  directive('slotmesh-shards', integer(0, 0, SLOT_COUNT), { fixed, used }),
+  directive('slotmesh-replicas', integer(0, 0, REPLICAS_MAX), { fixed, used }),
+  directive('slotmesh-durable', bool('no'), { fixed, used }),
+  directive('slotmesh-join-patience', integer(300, 1, INT_MAX), { used }),
 ];
 
 export const REPLICATION_DIRECTIVES = [

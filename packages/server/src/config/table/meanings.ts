@@ -279,6 +279,14 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'The zone of this node. [Replicas and keepers are spread](deployment.md#machines-and-zones) over zones, and clients can read from a replica nearby.',
     'cluster-announce-machine':
       'The name of the machine that runs this node, so that [replicas and keepers are spread](deployment.md#machines-and-zones) over machines. Without it, the IP address stands for the machine.',
+    'slotmesh-join':
+      'The nodes at which this one [founds or joins its cluster](self-managing.md): hosts with optional ports, separated by commas. The flag `--join` sets it.',
+    'slotmesh-shards':
+      'The number of shards with which blank nodes found a cluster. With 0 they only join one.',
+    'slotmesh-replicas': 'The number of replicas of each of those shards.',
+    'slotmesh-durable': 'That cluster starts with [durable writes](durable-writes.md).',
+    'slotmesh-join-patience':
+      'Seconds until a spare node replaces an absent one. Primaries and copies are spread after a tenth of this without a change.',
   },
   Monitoring: {
     'slotmesh-http-port':

@@ -1,10 +1,10 @@
-// Runs the generators of `@slotmesh/migration`, and the observer's own, on a host's connections and timers.
+// Runs tasks on a host's connections and timers.
 
 import { runTask } from '@slotmesh/machine/internal';
-import type { ClusterAnswer, ClusterReply, NodeCall } from '@slotmesh/migration';
-import type { AdminRequest, AdminTask } from '@slotmesh/migration/operator';
+import { addressText } from '../coordinator/cluster-access.ts';
+import type { ClusterAnswer, ClusterReply, NodeCall } from '../coordinator/task.ts';
+import type { AdminRequest, AdminTask } from '../operator/admin/task.ts';
 import { type Access, Link } from './link.ts';
-import { addressText } from './replies.ts';
 
 /** How a task has ended. */
 export type Outcome<T> = { readonly value: T } | { readonly error: Error };
@@ -61,6 +61,8 @@ export class TaskRunner {
       const commands = own.map(({ command }) => command);
       const collect = (received: readonly ClusterReply[]): void => {
         for (const [k, i] of indexes.entries()) replies[i] = received[k];
+        // Addresses come and go, so only those that answer are remembered.
+        if (!link.isOpen) this.#links.delete(name);
         if (--missing === 0) resume(replies);
       };
       link.call(commands, timeoutMs, collect, own);

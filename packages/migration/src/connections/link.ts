@@ -1,14 +1,6 @@
 // A connection to one node. It opens and logs in when there are commands for it, and again after it has failed.
 
 import {
-  type ClusterReply,
-  type NodeAddress,
-  type NodeCall,
-  NoReply,
-  PeerIdentity,
-} from '@slotmesh/migration';
-import {
-  type CommandArgument,
   DEFAULT_REPLY_LIMITS,
   encodeCommands,
   loginCommands,
@@ -17,14 +9,43 @@ import {
   ReplyDecoder,
   ReplyError,
 } from '@slotmesh/resp';
-import type { ObserverOptions } from '../api.ts';
+import type { Command } from '../coordinator/cluster-access.ts';
+import { PeerIdentity } from '../coordinator/peer-identity.ts';
+import {
+  type ClusterReply,
+  type NodeAddress,
+  type NodeCall,
+  NoReply,
+} from '../coordinator/task.ts';
 
-export type Command = readonly CommandArgument[];
-export type Access = Pick<ObserverOptions, 'host' | 'credentials'>;
+/** The part of a server's or an observer's host that links use. */
+interface LinkHost {
+  readonly time: {
+    monotonicMs(): number;
+    after(delayMs: number, task: () => void): { cancel(): void };
+  };
+  readonly network: {
+    connect(
+      target: NodeAddress,
+      handler: {
+        onData(chunk: Uint8Array): void;
+        onClosed(reason?: { readonly code?: string }): void;
+      },
+    ): { write(bytes: Uint8Array): void; destroy(): void };
+  };
+}
 
-/** Operators see it in CLIENT LIST and in the slow log. */
-export const CLIENT_NAME = 'slotmesh-observer';
-const NAMING: Command = ['CLIENT', 'SETNAME', CLIENT_NAME];
+export interface Access {
+  readonly host: LinkHost;
+  readonly credentials: { readonly user?: string; readonly password: string } | undefined;
+  /** For CLIENT SETNAME. */
+  readonly clientName: string;
+  /** Sent after the login. A node that refuses it gets no other command. */
+  readonly greeting?: Command;
+  /** Why it is no use to connect to an address; null if it is. */
+  readonly knownSilence?: (address: NodeAddress) => string | null;
+}
+
 const LIMITS = { ...DEFAULT_REPLY_LIMITS, bulkBytesMax: 64 * 1024 * 1024, elementsMax: 1_000_000 };
 
 const CAUSES: ReadonlyMap<string, string> = new Map([
@@ -71,10 +92,16 @@ export class Link {
       proceed(check.next());
       return;
     }
+    const { host, credentials = {}, clientName, greeting, knownSilence } = this.#access;
+    const silence = knownSilence?.(this.#address);
+    if (silence) {
+      this.#timer = host.time.after(0, () => done(commands.map(() => new NoReply(silence))));
+      return;
+    }
     this.#open();
     // The commands wait for the login. After a refused one they would run as the default user.
-    const login = loginCommands(this.#access.credentials ?? {});
-    this.#send([...login, NAMING], timeoutMs, (replies) => {
+    const login = [...loginCommands(credentials), ...(greeting ? [greeting] : [])];
+    this.#send([...login, ['CLIENT', 'SETNAME', clientName]], timeoutMs, (replies) => {
       const failure = replies.find(
         (reply, i) => reply instanceof NoReply || (i < login.length && reply instanceof ReplyError),
       );
@@ -82,6 +109,10 @@ export class Link {
       this.close();
       done(commands.map(() => withoutArguments(failure)));
     });
+  }
+
+  get isOpen(): boolean {
+    return this.#connection !== null;
   }
 
   /** A call that is in flight gets no answer. */

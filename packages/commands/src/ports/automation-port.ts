@@ -1,0 +1,17 @@
+// The commands' interface to a node with `--join`. The server calls `processor.stateChanged()` when `isFounding` has changed.
+
+import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import type { InfoField } from '@slotmesh/metrics';
+import type { Session } from '../sessions/session.ts';
+
+export interface AutomationPort {
+  /** The cluster may still be given up, so commands on data are refused. */
+  readonly isFounding: boolean;
+  /** CLUSTER AUTOMATION, with the words after that. */
+  command(session: Session, words: readonly string[]): OperatorOutcome;
+  /** Whether a steward or a founder has opened this connection. */
+  isOfSteward(session: Session): boolean;
+  /** The error for an order on such a connection that is outdated, or could lose data. Null for any other client. */
+  refusal(session: Session, command?: OperatorCommand): string | null;
+  fields(): InfoField[];
+}

@@ -1,0 +1,29 @@
+// For the other packages of slotmesh. This entry may change in any release.
+
+export type { Access } from '../connections/link.ts';
+export { TaskRunner } from '../connections/task-runner.ts';
+export { addressText } from '../coordinator/cluster-access.ts';
+export {
+  type Caller,
+  type Census,
+  type Contact,
+  type Hello,
+  type HelloReply,
+  parseHello,
+  type Seed,
+  sharesList,
+  takeCensus,
+} from '../operator/automation/census.ts';
+export { decideAsBlank, found, recordsOf } from '../operator/automation/founding.ts';
+export {
+  automationOrder,
+  type ClusterRecord,
+  formatRecord,
+  isNewer,
+  newRecord,
+  parseRecord,
+  REPLICAS_MAX,
+  type Shape,
+  shapeProblem,
+} from '../operator/automation/record.ts';
+export { type Round, Steward, type StewardOptions } from '../operator/automation/steward.ts';

@@ -1,0 +1,28 @@
+// What the rest of a server asks the features of its cluster.
+
+import type { DurablePort, ShutdownRequest } from '@slotmesh/commands';
+import type { AutomationPort } from '@slotmesh/commands/internal';
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { Durability } from '@slotmesh/durability';
+import type { SlotCommit } from '@slotmesh/migration';
+
+/** What commands, elections, migrations and hosts ask durable writes. */
+export interface DurableWrites extends DurablePort {
+  /** The rules, to be read only. */
+  readonly machine: Durability;
+  readonly dataId: string;
+  /** Whether this replica has every acknowledged write. Null while nothing is promised. */
+  readonly isMember: boolean | null;
+  /** What hands these slots over; undefined while the mode is off. */
+  commitOf(name: string, slots: SlotSet): SlotCommit | undefined;
+}
+
+/** What commands, probes and the shutdown ask a node with `--join`. */
+export interface SelfManagement extends AutomationPort {
+  /** The node has left its cluster on purpose, and only waits to be stopped. */
+  readonly isRetired: boolean;
+  /** Why the cluster must not lose its next node yet, as a sentence without a full stop. */
+  readonly notReadyReason: string | null;
+  /** To be called when a shutdown has handed over what it can. Returns the request with which it continues. */
+  protectLastCopy(request: ShutdownRequest): ShutdownRequest;
+}
