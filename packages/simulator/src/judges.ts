@@ -11,6 +11,9 @@ import { durableFault, forDurable, withDurableRows } from './durable-writes/sett
 import type { Fault } from './faults/fault.ts';
 import { VOLUME_RULES } from './faults/volumes.ts';
 import type { RecordedWorld } from './history/history.ts';
+import { JoinRun } from './join-runs/join-run.ts';
+import { JOIN_RULES } from './join-runs/rules.ts';
+import { forJoin, joinFault, withJoinRows } from './join-runs/settings.ts';
 import { CLIENT_VIEW_RULES } from './judge/rules.ts';
 import type { ActorSetting, Judge, SimulationOptions } from './options.ts';
 import type { Phases } from './phases.ts';
@@ -36,6 +39,8 @@ export interface JudgeEntry {
 export interface JudgedRun {
   /** Counts for the totals of a search. */
   readonly outcomes?: ReadonlyMap<string, number>;
+  /** Starts the nodes. Default: they become a cluster before the first fault. */
+  form?(): Story;
   /** Played between the forming of the cluster and the first fault. */
   prepare?(): Story;
   /** The faulty phase begins. */
@@ -75,6 +80,13 @@ export const JUDGES: Readonly<Record<Judge, JudgeEntry>> = {
     settings: forDurable,
     drawFault: durableFault,
     start: (world) => new DurableRun(withServers(world)),
+  },
+  join: {
+    rules: JOIN_RULES,
+    tables: withJoinRows,
+    settings: forJoin,
+    drawFault: joinFault,
+    start: (world) => new JoinRun(withServers(world)),
   },
 };
 

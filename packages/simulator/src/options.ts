@@ -16,8 +16,9 @@ export type Assumption = 'tcp' | 'disk' | 'bus';
  * The kinds of runs. `nodes`: every fault, simple clients, and checks of what the nodes do. `clients`: short runs with every command and
  * the proxy, which are also judged by what clients receive. `disk`: short runs with append-only files, judged by what crashes leave.
  * `durable`: short runs with durable writes, in which everything that clients receive must be linearizable.
+ * `join`: blank nodes with `--join`, which must found, heal and scale their cluster by themselves.
  */
-export type Judge = 'nodes' | 'clients' | 'disk' | 'durable';
+export type Judge = 'nodes' | 'clients' | 'disk' | 'durable' | 'join';
 
 /** A fault or a kind of clients that a run has. */
 export interface ActorSetting {

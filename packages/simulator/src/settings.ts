@@ -190,7 +190,7 @@ export function optionsWith(
     cluster: { ...optionsOf(seed, { ...base, ...given }).cluster, nodeTimeoutMs },
   };
   // These judges make all other nodes replicas.
-  const hasShards = given.judge === 'disk' || given.judge === 'durable';
+  const hasShards = ['disk', 'durable', 'join'].includes(given.judge ?? 'nodes');
   const shards = hasShards && voters !== undefined && { voters };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster, ...shards }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);

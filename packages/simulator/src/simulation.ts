@@ -136,7 +136,7 @@ export class Simulation {
   *#live(judge: JudgeEntry): Story {
     const [options, phases, run] = [this.world.options, this.#phases, this.#run];
     if (options.standalone) this.world.createNode();
-    else yield* phases.form();
+    else yield* run.form?.() ?? phases.form();
     yield* run.prepare?.() ?? [];
 
     phases.enter('faulty');

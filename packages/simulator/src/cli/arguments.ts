@@ -103,7 +103,13 @@ function flag(name: string, help: string, kind?: Kind, setting?: keyof Settings)
 }
 
 const NODES = whole(1, NODES_MAX);
-const JUDGE = word('WHO', { nodes: 'nodes', clients: 'clients', disk: 'disk', durable: 'durable' });
+const JUDGE = word('WHO', {
+  nodes: 'nodes',
+  clients: 'clients',
+  disk: 'disk',
+  durable: 'durable',
+  join: 'join',
+});
 const START = word('HOW', { meet: 'meet', files: 'files' });
 
 /** By the titles in the help. */
@@ -121,7 +127,7 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
   'The run (default: drawn from the seed)': [
     flag(
       'judge',
-      "'nodes', 'clients', 'disk' or 'durable'; a search without settings does all",
+      "'nodes', 'clients', 'disk', 'durable' or 'join'; a search without settings does all",
       JUDGE,
       'judge',
     ),

@@ -40,6 +40,7 @@ Examples
   ${COMMAND} --seeds 1000 --judge clients     only the runs with every command and the proxy
   ${COMMAND} --seeds 1000 --judge disk        only the runs with append-only files
   ${COMMAND} --seeds 1000 --judge durable     only the runs with durable writes
+  ${COMMAND} --seeds 1000 --judge join        only the runs of a cluster that runs itself
   ${COMMAND} --minutes 10 --until-failure --shrink
   ${COMMAND} --seed 7 --brief                 one run, without its messages
   ${COMMAND} --seed 7 --quiet --export run.msgpack
@@ -240,7 +241,7 @@ export async function runSearch(context: Context): Promise<boolean> {
 /** The settings of the runs of each seed. A search without any has all judges. */
 function kindsOfRuns({ given: { settings }, base }: Context): Omit<SeedTask, 'seed'>[] {
   const isOpen = Object.keys({ ...settings, ...base }).length === 0;
-  const others = isOpen ? (['clients', 'disk', 'durable'] as const) : [];
+  const others = isOpen ? (['clients', 'disk', 'durable', 'join'] as const) : [];
   return [{ settings, base }, ...others.map((judge) => ({ settings: { judge }, base }))];
 }
 

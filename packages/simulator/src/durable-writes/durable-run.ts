@@ -179,12 +179,7 @@ export class DurableRun {
     const unread = new Set(traffic.histories.filter(({ isJudged }) => isJudged));
     yield this.#eventually('N4', () => {
       keepAlive(world);
-      for (const history of unread) {
-        const place = primaryOf(world, history.slot)?.place;
-        if (place !== undefined) traffic.read(history, place, () => unread.delete(history));
-      }
-      const [first] = unread;
-      return first === undefined ? null : `no node serves ${first.key}`;
+      return traffic.readAll(unread);
     });
     this.#judge();
     yield this.#eventually('N3', () => {

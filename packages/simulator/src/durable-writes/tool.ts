@@ -98,7 +98,7 @@ function* operate(
   return (yield* start()).outcome;
 }
 
-function nameOf({ place: { host, port } }: SimNode): NodeName {
+export function nameOf({ place: { host, port } }: SimNode): NodeName {
   return { text: `${host}:${port}`, hosts: [host], port };
 }
 

@@ -23,7 +23,7 @@ import {
   type Operation,
 } from './data-types.ts';
 import { describe, KeyHistory, type Sending } from './key-history.ts';
-import { claimants } from './shards.ts';
+import { claimants, primaryOf } from './shards.ts';
 
 const CLIENTS = 4;
 const READ_CHANCE = 0.35;
@@ -125,6 +125,16 @@ export class Traffic {
   /** Sends a read of a whole key on a connection of its own. Calls `served` if it is answered. */
   read(history: KeyHistory, place: Place, served: () => void): void {
     if (history.takesReads) this.#sendAlone(place, history, history.type.read(history.key), served);
+  }
+
+  /** Reads these keys at their primaries, and takes each out of the set when it is served. Null once the set is empty. */
+  readAll(unread: Set<KeyHistory>): string | null {
+    for (const history of unread) {
+      const place = primaryOf(this.#parts.world, history.slot)?.place;
+      if (place !== undefined) this.read(history, place, () => unread.delete(history));
+    }
+    const [first] = unread;
+    return first === undefined ? null : `no node serves ${first.key}`;
   }
 
   /** A client listens to what scripts publish, at one node after the other. */

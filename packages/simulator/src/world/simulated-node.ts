@@ -46,6 +46,13 @@ interface Life {
   readonly data: KeyView;
 }
 
+/** What a node has that an orchestrator runs. */
+interface Pod {
+  readonly directives: Readonly<Record<string, string>>;
+  /** The answer of DNS, and how long it takes. */
+  lookUp(name: string): { readonly hosts: readonly string[]; readonly delayMs: number };
+}
+
 export class SimulatedNode implements SimNode {
   readonly index: number;
   readonly clock: NodeClock;
@@ -72,6 +79,7 @@ export class SimulatedNode implements SimNode {
   secrets: readonly number[] = [];
   /** A lasting fault: nothing starts the node while this is set. */
   isKeptDown = false;
+  pod: Pod | null = null;
   readonly disks: readonly NodeDisk[];
   /** Without cluster mode: a table in which the node owns all slots. */
   readonly #loneTable: Topology | null;
@@ -131,7 +139,7 @@ export class SimulatedNode implements SimNode {
     network.processStarted(program, this);
     const saved = this.disk.read(NODES_FILE);
     // The first life begins with data that have no key yet. Later ones begin with what was saved.
-    if (this.life === 0 && !options.standalone) {
+    if (this.life === 0 && !options.standalone && this.pod === null) {
       const id = newNodeId(stream(options.seed, `data/${this.index}`));
       this.dataDisk.files.put(DATA_FILE, emptyDataFile(id));
     }
@@ -172,19 +180,24 @@ export class SimulatedNode implements SimNode {
 
   #newServer(program: NodeProcess): Server {
     const { options, codec, entries, tell, network, failed } = this.#world;
-    const { index, life, place } = this;
+    const { index, life, place, pod } = this;
     const random = stream(options.seed, `node/${index}/${life}`);
     const { memoryBudgetBytes, streamBlockBytes } = drawLimits(options);
     const host: Host = {
       time: program,
       network: {
         connect: (target, handler) => {
-          const socket = network.sockets.connect(program, place.host, target, handler);
+          const to = { ...target, host: pod?.lookUp(target.host).hosts[0] ?? target.host };
+          const socket = network.sockets.connect(program, place.host, to, handler);
           const peer = socket.peer.process;
           if (socket.kind === 'clients') {
             this.source = peer instanceof NodeProcess && peer !== program ? peer.node : null;
           }
           return socket;
+        },
+        resolve: (name, done) => {
+          const { hosts, delayMs } = pod?.lookUp(name) ?? { hosts: [name], delayMs: 0 };
+          program.after(Math.ceil(delayMs), () => done(hosts));
         },
         listen: (services) => network.sockets.listen(program, place.host, services),
         certificates: { load: () => ({ kind: 'unchanged' }), facts: () => ({}) },
@@ -205,9 +218,13 @@ export class SimulatedNode implements SimNode {
       tell('logged', this, line);
       if (CAUGHT.test(line)) failed(new Error(`node ${index}: ${line}`));
     };
-    const config = configOf(options, this.#options, place.port, host.files.read(CONFIG_FILE));
+    const own = pod
+      ? { ...options, directives: { ...options.directives, ...pod.directives } }
+      : options;
+    const config = configOf(own, this.#options, place.port, host.files.read(CONFIG_FILE));
     if (this.secrets.length > 0) config.note('slotmesh-secret-file', SECRET_FILE);
-    if (options.machines) config.note('cluster-announce-machine', machineNameOf(options, index));
+    if (options.machines && pod === null)
+      config.note('cluster-announce-machine', machineNameOf(options, index));
     return new Server({
       host,
       config,
