@@ -2,7 +2,14 @@
 // It is fail if a majority of the voters (primaries with slots) reported it as failing recently.
 
 import type { FailMessage } from '@slotmesh/cluster-bus';
-import { NO_NODE, type NodeIndex, REPORT_VALIDITY_MULTIPLIER, StatusBit } from '@slotmesh/topology';
+import {
+  NO_LINK,
+  NO_NODE,
+  type NodeIndex,
+  REPORT_VALIDITY_MULTIPLIER,
+  StatusBit,
+} from '@slotmesh/topology';
+import { mayGossipAbout } from './messages/gossip-section.ts';
 import { buildHeader } from './messages/header.ts';
 import type { GossipContext } from './state/context.ts';
 import { FAIL_UNDO_MULTIPLIER } from './state/limits.ts';
@@ -75,6 +82,19 @@ export function markFailIfAgreed(context: GossipContext, node: NodeIndex): void 
   const id = topology.idOf(node);
   context.notice({ kind: 'nodeFailed', id, reporter: null });
   context.broadcast({ kind: 'fail', header: buildHeader(context), node: id });
+}
+
+/**
+ * Repeats a FAIL for a peer that was away at the time, and only suspects the node. Gossip leaves out a failed node that has no slots or
+ * no address, so that peer would never collect a majority of reports.
+ */
+export function repeatFail(context: GossipContext, node: NodeIndex, peer: NodeIndex): void {
+  const { topology, options, nowMs } = context;
+  if (!topology.isFail(node) || mayGossipAbout(context, node)) return;
+  const link = topology.outboundLink(peer);
+  const sinceMs = Math.max(topology.failTimeMs(node), topology.dataReceivedMs(node));
+  if (link === NO_LINK || nowMs - sinceMs <= options.nodeTimeoutMs) return;
+  context.send(link, { kind: 'fail', header: buildHeader(context), node: topology.idOf(node) });
 }
 
 /** Handles a FAIL message. Any member is believed, as in Redis. */

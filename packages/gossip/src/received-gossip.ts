@@ -4,7 +4,7 @@
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { moveNode } from './addresses/address.ts';
-import { noteHealth, reportCount } from './failure.ts';
+import { noteHealth, repeatFail, reportCount } from './failure.ts';
 import { onEntryOfSender } from './links/link-proof.ts';
 import { onEntryAboutSelf } from './membership/duplicate-id.ts';
 import type { GossipContext } from './state/context.ts';
@@ -42,6 +42,7 @@ function mergeEntry(
   const { topology } = context;
   const isFailing = (entry.flags & FAILING) !== 0;
   noteHealth(context, node, sender, isFailing);
+  if ((entry.flags & NodeFlag.pfail) !== 0) repeatFail(context, node, sender);
   if (isFailing && !stillAnswersSender(context, node, entry)) return;
   if (topology.pingSentMs(node) === 0) mergePongTime(context, node, entry);
   if (mayHaveMoved(context, node, entry) && hasAddress(entry)) {

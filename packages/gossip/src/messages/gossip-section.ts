@@ -75,7 +75,7 @@ function isReachableMember({ topology }: GossipContext, node: NodeIndex): boolea
  * Redis includes it as soon as it starts to connect. Then one wrong id in one message spreads to
  * all nodes before the node at that address can correct it.
  */
-function mayGossipAbout(context: GossipContext, node: NodeIndex): boolean {
+export function mayGossipAbout(context: GossipContext, node: NodeIndex): boolean {
   const { topology } = context;
   if (!isReachableMember(context, node)) return false;
   const isHeard = topology.isLinked(node) && topology.dataReceivedMs(node) !== 0;
