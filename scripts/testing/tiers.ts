@@ -42,6 +42,7 @@ const LONG = [
   'packages/server/test/migration/{cuts-and-pauses,databases,ends}.test.ts',
   'packages/server/test/durable/{keeper-spread,lasting-faults,leaders}.test.ts',
   'packages/migration/test/admin/{advice,backup,durable,guards,membership,recover}.test.ts',
+  'packages/migration/test/automation/*.test.ts',
   'packages/observer/test/watch.test.ts',
   'apps/slotmesh/test/testing/extensions.test.ts',
   'packages/proxy-core/test/{other-cluster,successor}.test.ts',

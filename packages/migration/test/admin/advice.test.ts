@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { ADVICE } from '../../src/operator/health/advice.ts';
 import { checkHealth, type FindingCode } from '../../src/operator/index.ts';
+import { joined } from '../automation/joined.ts';
 import { LIBRARY, QUICK, Site } from './site.ts';
 
 interface Case {
@@ -393,6 +394,17 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.call(0, 'CONFIG', 'SET', 'maxmemory', '1');
       yield site;
       site.call(0, 'CONFIG', 'SET', 'maxmemory', '1gb');
+    },
+  },
+  automationWaits: {
+    code: 'AUTOMATION_WAITS',
+    *scene() {
+      const site = joined(1, 2);
+      site.operate({ name: 'automation', mode: 'pause' });
+      site.servers.advance(1000);
+      yield site;
+      site.operate({ name: 'automation', mode: 'resume' });
+      site.servers.advance(3000);
     },
   },
   spreadReplicas: {

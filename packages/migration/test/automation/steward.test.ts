@@ -74,6 +74,48 @@ describe('healing', () => {
     expectKeys();
   });
 
+  it.each([DURABLE, {}])(
+    'takes a forgotten primary back, whose successor it has never seen: %o',
+    (more) => {
+      const site = joined(3, 1, { ...more, ...FILES }, 1);
+      const expectKeys = site.fill(20);
+      site.kill(1);
+      site.start(6);
+      awaitReady(site, 6);
+      site.operate({ name: 'failover', node: site.name(6), becomes: 'primary', mode: 'safe' });
+      site.start(1);
+      until(site, () => tableOf(site, 0).size === 7);
+      site.servers.advance(1000);
+      until(site, () => stewardWait(site) === '');
+      expect(shape(site)).toEqual(['2x55', '2x55', '2x55', '1x0']);
+      expectKeys();
+    },
+  );
+
+  it("continues after 'recover' has brought a shard back", () => {
+    const site = joined(1, 2, DURABLE);
+    const expectKeys = site.fill(5);
+    wipe(site, 0, 1);
+    site.start(0, 1);
+    site.servers.advance(5000);
+    site.seed = 2;
+    site.operate({ name: 'recover' });
+    awaitReady(site, 0, 1, 2);
+    expect(sizes(site)).toEqual(new Set([3]));
+    expectKeys();
+  });
+
+  it('replaces a keeper whose failure the primary has missed', () => {
+    const site = joined(3, 1, { ...DURABLE, appendonly: 'yes', appendfsync: 'always' });
+    site.stop(3, 0);
+    wipe(site, 3);
+    site.start(3);
+    site.servers.advance(8000);
+    site.start(0);
+    awaitReady(site, ...range(6));
+    expect(sizes(site)).toEqual(new Set([6]));
+  });
+
   it('does nothing while it is paused', () => {
     const site = joined(1, 2, DURABLE);
     site.operate({ name: 'automation', mode: 'pause' });
@@ -196,6 +238,17 @@ describe('scale', () => {
     site.operate({ name: 'scale', shards: 3, replicas: 0 });
     expect(shape(site)).toEqual(['1x55', '1x55', '1x55']);
     expectKeys();
+  });
+
+  it('keeps a node of the list, so that blank nodes still find the cluster', () => {
+    const site = joined(1, 2, { 'slotmesh-join': '10.0.0.3' });
+    site.operate({ name: 'scale', replicas: 1 });
+    expect(field(site, 1, 'join_state')).toBe('retired');
+    for (const node of [0, 2])
+      site.call(node, 'CONFIG', 'SET', 'cluster-announce-hostname', `pod-${node}`);
+    expect(() => site.operate({ name: 'scale', replicas: 0 })).toThrow(
+      'all nodes in the list of --join would leave',
+    );
   });
 
   it('moves no slots to a node that lacks the memory', () => {

@@ -241,6 +241,7 @@ export class Automation implements ClusterFeature, SelfManagement {
       ['join_state', this.#state],
       ['join_ready', Number(this.#parts.server.notReadyReason === null)],
       ['join_waits_for', this.#waitsFor],
+      ['join_listed', Number(this.#joining.isListed)],
       ['join_steward', Number(this.#stewardship.isSteward)],
     ];
     if (record === null) return own;

@@ -1,6 +1,7 @@
 // Visits the list of `--join`: to found or join a cluster, and later whenever this node misses some of its peers. Those may have new
 // addresses, may have lost their folders, or may have forgotten this node.
 
+import type { NodeAddress } from '@slotmesh/migration';
 import {
   addressText,
   automationOrder,
@@ -42,6 +43,8 @@ export class Joining {
   readonly #reception: Reception;
   /** The blank nodes of the last census, if this node could have founded a cluster of them. */
   #candidates = '';
+  /** The addresses of the list, as they were resolved last. */
+  #listed: readonly NodeAddress[] = [];
   #visitCount = 0;
   #visitedMs = Number.NEGATIVE_INFINITY;
 
@@ -50,6 +53,12 @@ export class Joining {
     this.#membership = membership;
     this.#reception = reception;
     this.rounds = new Rounds(parts, () => this.#resolve((seeds) => this.#visit(seeds)));
+  }
+
+  get isListed(): boolean {
+    const { topology } = this.#parts.cluster;
+    const own = topology.addressOf(topology.self);
+    return this.#listed.some(({ host, port }) => host === own.host && port === own.port);
   }
 
   tick(): void {
@@ -69,7 +78,7 @@ export class Joining {
       record === null
         ? topology.size === 1 || topology.ownerOf(0) === topology.self
         : !isFounded || isAlone || standing !== 'admitted' || missesPeer;
-    if (isDue) this.rounds.wake();
+    if (isDue || this.#listed.length === 0) this.rounds.wake();
   }
 
   #resolve(done: (seeds: Seed[]) => void): void {
@@ -90,7 +99,8 @@ export class Joining {
 
   #visit(seeds: readonly Seed[]): void {
     const own = this.#reception.hello;
-    const visited = own.kind === 'member' ? this.#sampleOf(seeds) : seeds;
+    this.#listed = seeds.flatMap(({ addresses }) => addresses);
+    const visited = own.kind === 'member' ? this.#sample() : seeds;
     this.rounds.run(takeCensus(own, visited, this.#reception.callers), {}, (census) => {
       const membership = this.#membership;
       const newest = recordsOf(census.contacts).find(({ id }) => id === membership.record?.id);
@@ -103,8 +113,8 @@ export class Joining {
     });
   }
 
-  #sampleOf(seeds: readonly Seed[]): Seed[] {
-    const all = seeds.flatMap(({ addresses }) => addresses);
+  #sample(): Seed[] {
+    const all = this.#listed;
     const first = (SAMPLE_SIZE * this.#visitCount++) % all.length;
     return [{ entry: '', addresses: [...all, ...all].slice(first, first + SAMPLE_SIZE) }];
   }
@@ -181,7 +191,7 @@ export class Joining {
     const isUnknown = members.length > 0 && !members.some(({ knowsCaller }) => knowsCaller);
     membership.isForgotten = isUnknown && !hasCallers && standing === 'admitted';
     if (membership.isForgotten) {
-      return waiting('the cluster, which has forgotten it. Until then it keeps its files');
+      return waiting('the cluster, which has forgotten it, to take it back');
     }
     if (!isAlone) return { kind: 'idle' };
     if (record?.isPaused) return waiting("'automation resume'");

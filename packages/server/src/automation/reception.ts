@@ -41,7 +41,7 @@ export class Reception {
       flags: flagsText(server.config),
       list: joinList(server.config).map(addressText),
       ...{ host, hostname, port, busPort },
-      dataOf: this.#dataOf,
+      isRetired: this.#membership.standing === 'retired',
     };
   }
 
@@ -49,15 +49,6 @@ export class Reception {
     const { isBlank, isFounded } = this.#membership;
     if (isBlank) return this.isFounder ? 'founder' : 'blank';
     return isFounded && this.#parts.cluster.topology.census.voters > 0 ? 'member' : 'other';
-  }
-
-  get #dataOf(): string | null {
-    const { topology } = this.#parts.cluster;
-    const { self } = topology;
-    if (this.#membership.standing === 'retired') return null;
-    if (!this.#membership.hasKeys && !topology.isVoter(self)) return '';
-    const primary = topology.primaryOf(self);
-    return topology.idOf(primary === NO_NODE ? self : primary);
   }
 
   get callers(): Caller[] {
@@ -90,16 +81,14 @@ export class Reception {
   }
 
   /** Meets a node of this cluster that is new, was forgotten, or has a new address. */
-  #bringIn({ id, record, dataOf, port, busPort }: Hello, host: string): void {
+  #bringIn({ id, record, isRetired, port, busPort }: Hello, host: string): void {
     const { cluster } = this.#parts;
     const { topology } = cluster;
     const { record: own, isForgotten } = this.#membership;
-    if (own === null || parseRecord(record)?.id !== own.id || dataOf === null) return;
+    if (own === null || parseRecord(record)?.id !== own.id || isRetired) return;
     const node = topology.find(id);
     if (node === NO_NODE) {
-      // Keys of a primary that the cluster does not know may be the last copy, and joining would overwrite them.
-      const isCopy = dataOf === '' || topology.find(dataOf) !== NO_NODE;
-      if (!isCopy || own.isPaused || isForgotten) return;
+      if (own.isPaused || isForgotten) return;
     } else {
       const isFailing = topology.isPfail(node) || topology.isFail(node);
       if (!isFailing || topology.addressOf(node).host === host) return;

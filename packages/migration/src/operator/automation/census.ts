@@ -33,8 +33,8 @@ export interface Hello {
   readonly host: string;
   readonly port: number;
   readonly busPort: number;
-  /** The id of the primary whose keys or slots it has, which may be its own. Empty if it has none, and null if it stays out. */
-  readonly dataOf: string | null;
+  /** It has left its cluster on purpose, and stays out. */
+  readonly isRetired: boolean;
 }
 
 /** A node that has said hello lately. */
@@ -75,9 +75,9 @@ export function parseHello(text: string): HelloReply | null {
   } catch {
     return null;
   }
-  const { id, kind, record, flags, list, hostname, host, dataOf, callers } = value;
+  const { id, kind, record, flags, list, hostname, host, callers } = value;
   if (!Array.isArray(list) || !Array.isArray(callers) || !KINDS.includes(kind)) return null;
-  const texts = [id, record, flags, hostname, host, dataOf === null ? '' : dataOf, ...list];
+  const texts = [id, record, flags, hostname, host, ...list];
   const isPort = (port: number): boolean => Number.isInteger(port) && port > 0 && port < 65_536;
   const isAddress = (one: NodeAddress | null): boolean =>
     typeof one?.host === 'string' && one.host.length < 256 && isPort(one.port);

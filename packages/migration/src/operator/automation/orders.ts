@@ -82,13 +82,24 @@ function labelOf({ hostname, host, port }: SurveyedNode): string {
   return `${hostname ?? host}:${port}`;
 }
 
+function isListed({ report }: SurveyedNode): boolean {
+  return report?.info.get('join_listed') === '1';
+}
+
 /** The last names leave, because a StatefulSet removes its highest numbers. */
 function chooseLeaving(nodes: readonly SurveyedNode[], shape: Shape): string[] {
-  const sorted = [...nodes].sort((a, b) => compareNames(labelOf(a), labelOf(b)));
+  const rankOf = (node: SurveyedNode): number => Number(node.hostname === null && !isListed(node));
+  const sorted = [...nodes].sort(
+    (a, b) => rankOf(a) - rankOf(b) || compareNames(labelOf(a), labelOf(b)),
+  );
   const leaving = [...new Set(sorted.map(lastingNameOf))].slice(nodeCountOf(shape));
   const silent = nodes.find((node) => !isLive(node) && !leaving.includes(lastingNameOf(node)));
   if (silent !== undefined && leaving.length > 0) {
     refuse(`${labelOf(silent)} would stay, but does not answer. Start it, or run 'remove-node'`);
+  }
+  const listed = nodes.filter(isListed);
+  if (listed.length > 0 && listed.every((node) => leaving.includes(lastingNameOf(node)))) {
+    refuse('all nodes in the list of --join would leave. Add a node to it that stays');
   }
   return leaving;
 }
