@@ -1,6 +1,7 @@
 // The table of mutants.
 
 import { APPEND_ONLY } from './append-only.ts';
+import { AUTOMATION } from './automation.ts';
 import { CLIENTS } from './clients.ts';
 import { COLLECTIONS } from './collections.ts';
 import { CONFIGURATION } from './configuration.ts';
@@ -39,6 +40,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...DEFINITIONS,
   ...DURABLE,
   ...TOOL,
+  ...AUTOMATION,
   ...CONFIGURATION,
   ...BESIDE_EXEMPTIONS,
 ];

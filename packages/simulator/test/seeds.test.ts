@@ -32,6 +32,7 @@ const SIMULATED_MS = 60_000;
 const SETTINGS: Settings = { faultyMs: SIMULATED_MS };
 const MIGRATION_SEEDS = 2;
 const DURABLE_SEEDS = 12;
+const JOIN_SEEDS = 6;
 /** Far more than it takes; a run that does not end is found by its events. */
 const TIMEOUT_MS = 3_600_000;
 
@@ -41,7 +42,7 @@ function tasksOf(seeds: number, settings: Settings, base: SeedTask['base'] = {})
 
 const SEARCH = tasksOf(SEEDS, SETTINGS);
 /** This seed runs twice, in batches of different sizes. */
-const REPEATED = (['nodes', 'clients', 'disk', 'durable'] as const).map((judge) => {
+const REPEATED = (['nodes', 'clients', 'disk', 'durable', 'join'] as const).map((judge) => {
   return { seed: TWICE_EVERY, settings: { judge, faultyMs: 5000 }, base: {} };
 });
 const MOVED_AS_A_WHOLE = [
@@ -64,6 +65,7 @@ const NOT_DURABLE = tasksOf(3, {
   durable: false,
   faults: ['link-cut', 'blackout'],
 });
+const JOINED = tasksOf(JOIN_SEEDS, { judge: 'join' });
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => {
   return { seed, settings: { configured: false, ...settings }, base: {} };
 });
@@ -80,6 +82,7 @@ beforeAll(async () => {
     JUDGED_BY_DISKS,
     DURABLE,
     NOT_DURABLE,
+    JOINED,
     MOVED_AS_A_WHOLE,
     MOVED_KEY_BY_KEY,
     FAILED_BEFORE,
@@ -171,6 +174,14 @@ describe('the search', () => {
     expect(operations.get('acknowledged')).toBeGreaterThan(50 * DURABLE_SEEDS);
     expect(operations.get('terms')).toBeGreaterThan(2 * DURABLE_SEEDS);
     expect(failuresOf(NOT_DURABLE)).toMatch(/^N1: /);
+  });
+
+  test(`${JOIN_SEEDS} seeds of a cluster that runs itself find nothing`, () => {
+    const totals = new Totals();
+    for (const task of JOINED) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(JOINED)).toBe('');
+    expect(totals.operations.get('witnesses')).toBeGreaterThan(JOIN_SEEDS);
+    expect(totals.operations.get('steward: declare')).toBeGreaterThan(0);
   });
 
   test('a run of each judge is the same when it is repeated', () => {

@@ -1,12 +1,16 @@
 // What happens to pods beside crashes and partitions. No fault here destroys the last copy of any data, so only the automation could.
 
 import { chosenRecords, holderOf, machineOf, replicasOf } from '../durable-writes/shards.ts';
+import { drawCut, holdRoutes } from '../faults/cuts.ts';
 import { type Fault, fault, namesOf, startAll, timeouts } from '../faults/fault.ts';
+import { Timers } from '../story.ts';
 import { isVoter } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { World } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { fieldOf, PODS_MAX, passesProbe, podsOf, stateOf } from './pods.ts';
+
+const RESTARTS = ['crash', 'rescheduling', 'substitutes', 'shutdown'];
 
 /** A disruption budget asks the probes. They may be outdated during a partition, so this also asks what is true. */
 function canSpareVolume(world: World, node: SimulatedNode): boolean {
@@ -18,7 +22,13 @@ function canSpareVolume(world: World, node: SimulatedNode): boolean {
   const hasCopy = (primary: SimulatedNode): boolean =>
     replicasOf({ nodes: active }, primary).some((one) => one.position.id === primary.position.id);
   if (!primaries.every(hasCopy)) return false;
-  if (!world.options.durable) return Math.min(primaries.length, record.shards) >= 3;
+  if (!world.options.durable) {
+    // Without durable writes, a replica that restarts before its election needs `recover`.
+    const { faults, operators } = world.options;
+    const names = [...faults.map(({ name }) => name), ...operators.actions];
+    const mayRestart = names.some((name) => RESTARTS.includes(name));
+    return Math.min(primaries.length, record.shards) >= 3 && !(mayRestart && isVoter(node));
+  }
   const proposals = active.flatMap((one) => machineOf(one).proposal ?? []);
   return [...chosenRecords({ nodes: active }), ...proposals]
     .filter(({ phase }) => phase !== 'off')
@@ -42,6 +52,22 @@ export const POD_FAULTS: readonly Fault[] = [
         pods.dnsTrouble = null;
       };
       return { what: `up to ${Math.round(trouble.staleMs)} ms old`, undo };
+    },
+  }),
+
+  fault({
+    name: 'split-start',
+    title: 'the pods start in two halves that cannot reach each other',
+    everyMs: null,
+    draw: () => ({}),
+    begin(world, _options, dice) {
+      const cut = drawCut(world, ['halves'], dice);
+      if (cut === null) return null;
+      const timers = new Timers(world);
+      timers.atStop(holdRoutes(world.network, cut.routes));
+      // With fewer pods neither half could found a cluster, and the time is better spent on other faults.
+      timers.after(dice.between(300, podsOf(world).couldFoundTwice ? 20_000 : 2000), timers.stop);
+      return { what: cut.name, undo: timers.stop };
     },
   }),
 

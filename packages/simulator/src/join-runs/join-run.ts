@@ -9,7 +9,7 @@ import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import type { JudgedRun } from '../judges.ts';
 import type { Phases } from '../phases.ts';
 import { type Story, Timers } from '../story.ts';
-import { isPrimary } from '../tables.ts';
+import { isPrimary, isVoter } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { SimNode } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
@@ -95,11 +95,18 @@ export class JoinRun implements JudgedRun {
       this.#clusterId ??= id;
       demand('F1', id !== this.#clusterId && `${node.index} is in a second cluster, '${id}'`);
       if (this.#empty.has(node) && passesProbe(node)) {
-        demand('F3', !isPrimary(node) && `${node.index} is ready, and has no data`);
+        demand('F3', !this.#needsNoData(node) && `${node.index} is ready, and has no data`);
         this.#empty.delete(node);
       }
     }
     demand('F2', merger(this.#world));
+  }
+
+  /** Whether it is one of the first primaries, or may be a spare node. */
+  #needsNoData(node: SimNode): boolean {
+    const { firstShape, record } = this.#pods;
+    const hasSpare = this.#world.nodes.length > firstShape.shards * (firstShape.replicas + 1);
+    return isVoter(node) || (isPrimary(node) && (hasSpare || record?.version !== 1));
   }
 
   #witness(slot: number): void {
@@ -117,9 +124,18 @@ export class JoinRun implements JudgedRun {
     });
   }
 
+  #mayHaveCopy(slot: number): boolean {
+    return this.#pods.all.some(({ isServing, isLoading, server }) => {
+      return !isServing || isLoading || server.keyspace.databases[0].countInSlot(slot) > 0;
+    });
+  }
+
   *audit(phases: Phases): Story {
     const world = this.#world;
     const sinceMs = world.nowMs;
+    for (const slot of this.#witnessed) {
+      demand('F4', !this.#mayHaveCopy(slot) && `no pod has the keys of slot ${slot}`);
+    }
     const ask = (): Verdict => this.#supervise() ?? gapToShape(world);
     yield { rule: 'F6', withinMs: HEALING_MS_MAX, ask };
     phases.convergedMs = world.nowMs - sinceMs;

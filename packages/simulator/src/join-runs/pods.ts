@@ -164,7 +164,7 @@ export class Pods {
     const dice = this.#dice;
     const { staleMs = 0, delayMs = 0, omission = 0 } = this.dnsTrouble ?? {};
     // Enough blank pods that see only each other under one name cannot know of the rest. Only a list of founders rules that out.
-    const isExact = asked === 'ours' && this.#couldFoundTwice();
+    const isExact = asked === 'ours' && this.couldFoundTwice;
     const asOfMs = this.#world.nowMs - (isExact ? 0 : dice.fraction() * staleMs);
     const hosts = [...this.#stays]
       .filter(([name]) => name === asked || name.endsWith(`.${asked}`))
@@ -173,7 +173,8 @@ export class Pods {
     return { hosts: dice.shuffle(hosts), delayMs: dice.exponential(delayMs) };
   }
 
-  #couldFoundTwice(): boolean {
+  /** Whether there may be enough blank pods for a second cluster. */
+  get couldFoundTwice(): boolean {
     const { all } = this;
     const blank = all.filter((node) => !node.isUp || !isFounded(node)).length;
     return blank >= (blank === all.length ? 2 : 1) * this.#founderCount;

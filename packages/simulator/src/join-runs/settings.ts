@@ -10,7 +10,7 @@ import { JOIN_OPERATORS } from './operators.ts';
 
 /** Nodes and shards. A node that is left over is a spare one. */
 // biome-ignore format: small ones are cheap
-const SIZES = [[3, 1], [3, 1], [3, 1], [3, 1], [4, 1], [4, 2], [4, 2], [5, 2], [3, 3], [6, 3], [6, 3], [7, 3]] as const;
+const SIZES = [[3, 1], [3, 1], [3, 1], [3, 1], [4, 1], [6, 1], [4, 2], [4, 2], [5, 2], [3, 3], [6, 3], [6, 3], [7, 3]] as const;
 /** None of them destroys files. */
 const GENERAL_FAULTS = [
   'partition',
