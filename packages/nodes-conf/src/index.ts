@@ -40,6 +40,8 @@
  *
  * The pair `slotmesh-durable` (`durable`) has the records of shards with durable writes, and this node's promises as their keeper.
  *
+ * The pair `slotmesh-cluster` (`cluster`) has the id and the wanted shape of a cluster that runs itself.
+ *
  * ## What is noticed
  *
  * With the pair `crc64 <16 digits>` at its end, a file is believed only if that is the CRC64 (Jones, as in RDB files) of all
