@@ -46,6 +46,8 @@ it.each([
   ['remove-node h:1 localhost', { node: { hosts: expect.arrayContaining(['127.0.0.1']) } }],
   ['failover [::1]:1', { node: { hosts: ['::1'], port: 1 }, becomes: 'primary', mode: 'safe' }],
   ['failover h:1 --from ab --force', { node: { text: 'ab' }, becomes: 'replica', mode: 'force' }],
+  ['scale h:1 --shards 4 --no-wait', { name: 'scale', shards: 4, waits: false }],
+  ['automation h:1 pause', { name: 'automation', mode: 'pause' }],
   ['durable h:1 on', { name: 'durable', mode: 'on' }],
   ['durable h:1 accept-loss ab', { name: 'accept-loss', node: { text: 'ab' } }],
   ['recover h:1 --keep ab --discard cd', { keep: [{ text: 'ab' }], discard: [{ text: 'cd' }] }],

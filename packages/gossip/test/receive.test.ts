@@ -24,6 +24,22 @@ describe('a PING', () => {
     expect(bench.topology.ownerOf(2)).toBe(a.node);
   });
 
+  it('of a peer that has missed the FAIL of a node without slots gets that FAIL again', () => {
+    const bench = new Bench();
+    const [a, b] = [bench.member('a', SlotSet.of(1)), bench.member('b')];
+    const failsAfter = (flags: number) => {
+      const gossip = [entry('b', { flags })];
+      const effects = bench.message(a.in, ping('ping', 'a', { slots: SlotSet.of(1) }, { gossip }));
+      return sent(effects).filter((text) => text.startsWith('fail'));
+    };
+    bench.topology.setStatus(b.node, StatusBit.noAddress, true);
+    bench.topology.markFail(b.node, bench.nowMs);
+    expect(failsAfter(NodeFlag.pfail)).toEqual([]);
+    bench.nowMs += OPTIONS.nodeTimeoutMs + 1;
+    expect(failsAfter(NodeFlag.fail)).toEqual([]);
+    expect(failsAfter(NodeFlag.pfail)).toEqual([`fail ${a.out}`]);
+  });
+
   it('of a stranger is answered, and nothing in it is taken over', () => {
     const bench = new Bench();
     const link = bench.accept('10.0.0.5');

@@ -212,6 +212,16 @@ describe('handovers', () => {
   });
 });
 
+it('keeps the id and the shape of a cluster, as text and as JSON', () => {
+  const cluster = `admitted;${'c'.repeat(40)}/2/1/0/3/1/pb/pod-6:6379+pod-7:6379`;
+  const line = `${'a'.repeat(40)} :0@0 myself,master - 0 0 0 connected`;
+  const conf = parseNodesConf(
+    `${line}\nvars currentEpoch 0 lastVoteEpoch 0 slotmesh-cluster ${cluster}\n`,
+  );
+  expect(parseNodesConf(formatNodesConf(conf)).cluster).toBe(cluster);
+  expect(nodesConfFromJson(nodesConfToJson(conf)).cluster).toBe(cluster);
+});
+
 describe('the state of durable writes', () => {
   const alone = `${id('1')} :1@2 myself,master - 0 0 1 connected 0-16383\nvars currentEpoch 1`;
   const conf = parseNodesConf(`${alone} slotmesh-durable a:1,2/3+4;b=-1\n`);

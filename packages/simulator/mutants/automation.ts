@@ -12,7 +12,7 @@ const SECOND_CLUSTER: ActorSetting = { name: 'second-cluster', everyMs: 1000, op
 
 function runs(faults: readonly ActorSetting[], ...actions: string[]): Partial<SimulationOptions> {
   const operators = { actions, everyMs: 1000, stepMs: 1, interruption: 0 };
-  return { judge: 'join', nodes: 3, voters: 1, faultyMs: 6000, faults, operators };
+  return { join: true, nodes: 3, voters: 1, faultyMs: 6000, faults, operators };
 }
 
 export const AUTOMATION: readonly Mutant[] = [
@@ -32,7 +32,7 @@ export const AUTOMATION: readonly Mutant[] = [
       ...{ nodes: 6, faultyMs: 12_000 },
     },
     foundBy: ['F1'],
-    seedsMean: 2,
+    seedsMean: 4,
     seedsMax: 24,
   },
   {
@@ -73,7 +73,7 @@ export const AUTOMATION: readonly Mutant[] = [
       },
     ],
     options: { ...runs([], 'scale'), nodes: 4, voters: 4 },
-    foundBy: ['F4'],
+    foundBy: ['F4', 'F6'],
     seedsMean: 2,
     seedsMax: 24,
   },

@@ -56,7 +56,7 @@ export interface JudgedRun {
   audit(phases: Phases): Story;
 }
 
-export const JUDGES: Readonly<Record<Judge, JudgeEntry>> = {
+export const JUDGES: Readonly<Record<Judge | 'join', JudgeEntry>> = {
   nodes: {
     rules: {},
     settings: (drawn, given) => ({ ...drawn, ...given }),
@@ -89,6 +89,11 @@ export const JUDGES: Readonly<Record<Judge, JudgeEntry>> = {
     start: (world) => new JoinRun(withServers(world)),
   },
 };
+
+/** `join` is an option of its own, because released programs rely on the values of `judge`. */
+export function judgeOf({ judge = 'nodes', join }: Partial<SimulationOptions>): JudgeEntry {
+  return JUDGES[join ? 'join' : judge];
+}
 
 function withServers(world: World): ClusterWorld {
   if (world instanceof ClusterWorld) return world;

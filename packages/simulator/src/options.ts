@@ -16,9 +16,8 @@ export type Assumption = 'tcp' | 'disk' | 'bus';
  * The kinds of runs. `nodes`: every fault, simple clients, and checks of what the nodes do. `clients`: short runs with every command and
  * the proxy, which are also judged by what clients receive. `disk`: short runs with append-only files, judged by what crashes leave.
  * `durable`: short runs with durable writes, in which everything that clients receive must be linearizable.
- * `join`: blank nodes with `--join`, which must found, heal and scale their cluster by themselves.
  */
-export type Judge = 'nodes' | 'clients' | 'disk' | 'durable' | 'join';
+export type Judge = 'nodes' | 'clients' | 'disk' | 'durable';
 
 /** A fault or a kind of clients that a run has. */
 export interface ActorSetting {
@@ -72,6 +71,8 @@ export interface SimulationOptions {
   readonly seed: number;
   /** Default: `nodes`. */
   readonly judge?: Judge;
+  /** In place of a `judge`: blank nodes with `--join` must found, heal and scale their cluster by themselves. */
+  readonly join?: boolean;
   readonly nodes: number;
   /** The only node runs without cluster mode. The judge `disk` sets it. */
   readonly standalone?: boolean;

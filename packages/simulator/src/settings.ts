@@ -3,7 +3,7 @@
 // own: setting one by hand leaves the others as they were. The command line can express all settings, so one command repeats any run.
 
 import { drawActor } from './driver.ts';
-import { JUDGES } from './judges.ts';
+import { judgeOf } from './judges.ts';
 import type { Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
@@ -74,7 +74,7 @@ export function optionsOf(
     // A run whose faults are composed by hand, such as a script or a benchmark, keeps the defaults.
     configured: overrides.configured ?? overrides.faults === undefined,
   };
-  return JUDGES[overrides.judge ?? 'nodes'].settings(drawn, overrides, registry, mayReplicate);
+  return judgeOf(overrides).settings(drawn, overrides, registry, mayReplicate);
 }
 
 /** Times that let something happen within a run. */
@@ -135,6 +135,7 @@ export interface Settings
     Pick<
       SimulationOptions,
       | 'judge'
+      | 'join'
       | 'nodes'
       | 'voters'
       | 'faultyMs'
@@ -190,7 +191,7 @@ export function optionsWith(
     cluster: { ...optionsOf(seed, { ...base, ...given }).cluster, nodeTimeoutMs },
   };
   // These judges make all other nodes replicas.
-  const hasShards = ['disk', 'durable', 'join'].includes(given.judge ?? 'nodes');
+  const hasShards = given.judge === 'disk' || given.judge === 'durable' || given.join === true;
   const shards = hasShards && voters !== undefined && { voters };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster, ...shards }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
@@ -198,12 +199,15 @@ export function optionsWith(
   if (given.databases !== undefined && drawn.judge !== 'clients') {
     throw new SettingsError("only the judge 'clients' uses several databases");
   }
+  if (drawn.join && (drawn.judge !== undefined || drawn.configured)) {
+    throw new SettingsError("'join' has a judge of its own, and draws no configuration");
+  }
   const isDurable = drawn.judge === 'durable';
   if (given.durable !== undefined && !isDurable) {
     throw new SettingsError("only the judge 'durable' turns durable writes on or off");
   }
   if (drawn.durable) checkRange('with durable writes, nodes', drawn.nodes, 3, NODES_MAX);
-  const judge = JUDGES[drawn.judge ?? 'nodes'];
+  const judge = judgeOf(drawn);
   const tables = judge.tables?.(registry, drawn) ?? registry;
   const those = faults && chosen('fault', tables.faults, faults);
   const broken = those?.flatMap(({ breaks }) => breaks ?? []) ?? [];

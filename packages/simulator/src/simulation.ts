@@ -8,7 +8,7 @@ import { Driver } from './driver.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { InvariantError, Monitor } from './invariants/invariant.ts';
 import type { JudgedRun, JudgeEntry } from './judges.ts';
-import { JUDGES } from './judges.ts';
+import { judgeOf } from './judges.ts';
 import type { SimulationOptions } from './options.ts';
 import { type Phase, Phases } from './phases.ts';
 import { REGISTRY, type Registry } from './registry.ts';
@@ -76,7 +76,7 @@ export class Simulation {
 
   constructor(options: SimulationOptions, parts: SimulationParts = {}) {
     const tables = parts.registry ?? REGISTRY;
-    const judge = JUDGES[options.judge ?? 'nodes'];
+    const judge = judgeOf(options);
     const registry = judge.tables?.(tables, options) ?? tables;
     this.world = registry.createWorld({ options });
     this.#monitor = new Monitor(this.world, registry.invariants);

@@ -31,7 +31,7 @@ const QUICK_SEEDS_MEAN = 1;
 /** Runs that are judged by their clients or their disks are short. */
 const QUICK_SHORT_SEEDS_MEAN = 10;
 const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
-  return seedsMean <= (options.judge !== undefined ? QUICK_SHORT_SEEDS_MEAN : QUICK_SEEDS_MEAN);
+  return seedsMean <= (options.judge || options.join ? QUICK_SHORT_SEEDS_MEAN : QUICK_SEEDS_MEAN);
 }).sort((a, b) => a.seedsMean - b.seedsMean);
 
 /**

@@ -11,7 +11,7 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
     cluster-announce-ip cluster-announce-port cluster-announce-bus-port`,
   'Faults and judges find the files by their default names.': `dir dbfilename appendfilename appenddirname cluster-config-file`,
   'A node does not start without its ACL file, and faults delete files.': `aclfile slotmesh-requirepass-overrides-aclfile`,
-  'The judge `join` sets them.':
+  'The runs with `join` set them.':
     'slotmesh-join slotmesh-shards slotmesh-replicas slotmesh-durable slotmesh-join-patience',
   'The workload needs these extensions.': 'slotmesh-json slotmesh-bloom',
   'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',

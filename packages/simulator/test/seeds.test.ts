@@ -42,7 +42,7 @@ function tasksOf(seeds: number, settings: Settings, base: SeedTask['base'] = {})
 
 const SEARCH = tasksOf(SEEDS, SETTINGS);
 /** This seed runs twice, in batches of different sizes. */
-const REPEATED = (['nodes', 'clients', 'disk', 'durable', 'join'] as const).map((judge) => {
+const REPEATED = (['nodes', 'clients', 'disk', 'durable'] as const).map((judge) => {
   return { seed: TWICE_EVERY, settings: { judge, faultyMs: 5000 }, base: {} };
 });
 const MOVED_AS_A_WHOLE = [
@@ -65,7 +65,10 @@ const NOT_DURABLE = tasksOf(3, {
   durable: false,
   faults: ['link-cut', 'blackout'],
 });
-const JOINED = tasksOf(JOIN_SEEDS, { judge: 'join' });
+const JOINED = [
+  ...tasksOf(JOIN_SEEDS - 1, { join: true }),
+  { seed: TWICE_EVERY, settings: { join: true }, base: {} },
+];
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => {
   return { seed, settings: { configured: false, ...settings }, base: {} };
 });

@@ -35,6 +35,14 @@ it.each([
     ['--save', '900', '1'],
     ['', 'save "900" "1"', false],
   ],
+  [
+    ['--join', 'a:1,b', '--durable', '--shards=3', '--replicas', '1'],
+    [
+      '',
+      'cluster-enabled yes\nslotmesh-join "a:1,b"\nslotmesh-durable yes\nslotmesh-shards 3\nslotmesh-replicas "1"',
+      false,
+    ],
+  ],
   [['-'], ['', '', true]],
   [
     ['x.conf', '--hz', '5', '-'],

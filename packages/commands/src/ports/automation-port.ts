@@ -4,6 +4,7 @@ import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import type { InfoField } from '@slotmesh/metrics';
 import type { Session } from '../sessions/session.ts';
 
+/** What commands ask a node that runs with `--join`. */
 export interface AutomationPort {
   /** The cluster may still be given up, so commands on data are refused. */
   readonly isFounding: boolean;

@@ -35,6 +35,7 @@ interface LinkHost {
   };
 }
 
+/** How connections to nodes are opened. */
 export interface Access {
   readonly host: LinkHost;
   readonly credentials: { readonly user?: string; readonly password: string } | undefined;

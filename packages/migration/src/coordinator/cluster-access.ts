@@ -315,6 +315,7 @@ export function select(database: number): Command {
   return ['SELECT', String(database)];
 }
 
+/** An address as operators write it. */
 export function addressText({ host, port }: NodeAddress): string {
   // A unix socket.
   if (port === 0) return host;

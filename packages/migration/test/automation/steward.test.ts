@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Site } from '../admin/site.ts';
+import { LIBRARY, type Site } from '../admin/site.ts';
 import {
   awaitReady,
   DURABLE,
@@ -238,6 +238,34 @@ describe('scale', () => {
     site.operate({ name: 'scale', shards: 3, replicas: 0 });
     expect(shape(site)).toEqual(['1x55', '1x55', '1x55']);
     expectKeys();
+  });
+
+  it('takes functions and other databases to a new shard, and redirects blocked clients', () => {
+    const site = joined(1, 0, { 'slotmesh-join': '10.0.0.1', 'cluster-databases': '2' }, 1);
+    const keys = ['a', 'b'];
+    site.call(0, 'FUNCTION', 'LOAD', LIBRARY);
+    const ends: string[] = [];
+    for (const key of keys) {
+      site.call(
+        0,
+        'EVAL',
+        "redis.call('SELECT', 1) return redis.call('SET', KEYS[1], 1)",
+        '1',
+        key,
+      );
+      site.servers
+        .connect(0)
+        .send(['BLPOP', key, '0'], (reply) => ends.push((reply as Error).message));
+    }
+    site.start(1);
+    awaitReady(site, 1);
+    site.operate({ name: 'scale', shards: 2 });
+    expect(ends).toEqual([expect.stringMatching(/^MOVED \d+ 10.0.0.2/)]);
+    expect(keys.map((key) => site.ask('FCALL', 'one', '1', key))).toEqual([1, 1]);
+    expect(site.call(1, 'INFO', 'keyspace')).toContain('db1:keys=1');
+    site.operate({ name: 'scale', shards: 1 });
+    expect(site.call(0, 'INFO', 'keyspace')).toContain('db1:keys=2');
+    expect(field(site, 1, 'join_state')).toBe('retired');
   });
 
   it('keeps a node of the list, so that blank nodes still find the cluster', () => {

@@ -216,7 +216,8 @@ export class Automation implements ClusterFeature, SelfManagement {
     const steward = topology.ownerOf(0);
     if (topology.size === 1) return 'the first answers of the other nodes';
     if (steward === NO_NODE || topology.isPfail(steward) || topology.isFail(steward)) {
-      return "a primary of slot 0, or for 'recover'";
+      // A new node cannot tell a dead primary from a link that has not opened yet.
+      return `a primary of slot 0${this.#state === 'joining' ? ' to answer' : ", or for 'recover'"}`;
     }
     if (this.#state === 'adopting') return 'all nodes to run with --join';
     if (this.#state !== 'joining') return '';

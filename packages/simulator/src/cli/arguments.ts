@@ -103,13 +103,7 @@ function flag(name: string, help: string, kind?: Kind, setting?: keyof Settings)
 }
 
 const NODES = whole(1, NODES_MAX);
-const JUDGE = word('WHO', {
-  nodes: 'nodes',
-  clients: 'clients',
-  disk: 'disk',
-  durable: 'durable',
-  join: 'join',
-});
+const JUDGE = word('WHO', { nodes: 'nodes', clients: 'clients', disk: 'disk', durable: 'durable' });
 const START = word('HOW', { meet: 'meet', files: 'files' });
 
 /** By the titles in the help. */
@@ -127,11 +121,12 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
   'The run (default: drawn from the seed)': [
     flag(
       'judge',
-      "'nodes', 'clients', 'disk', 'durable' or 'join'; a search without settings does all",
+      "'nodes', 'clients', 'disk' or 'durable'; a search without settings does all",
       JUDGE,
       'judge',
     ),
     flag('durable', "'off': --judge durable without the mode, which must fail", SWITCH, 'durable'),
+    flag('join', "'on', in place of --judge: a cluster that runs itself", SWITCH, 'join'),
     flag('nodes', 'nodes', NODES, 'nodes'),
     flag('voters', 'nodes that own slots', NODES, 'voters'),
     flag('databases', 'cluster-databases, for --judge clients', whole(1, 16), 'databases'),

@@ -40,7 +40,7 @@ Examples
   ${COMMAND} --seeds 1000 --judge clients     only the runs with every command and the proxy
   ${COMMAND} --seeds 1000 --judge disk        only the runs with append-only files
   ${COMMAND} --seeds 1000 --judge durable     only the runs with durable writes
-  ${COMMAND} --seeds 1000 --judge join        only the runs of a cluster that runs itself
+  ${COMMAND} --seeds 1000 --join on           only the runs of a cluster that runs itself
   ${COMMAND} --minutes 10 --until-failure --shrink
   ${COMMAND} --seed 7 --brief                 one run, without its messages
   ${COMMAND} --seed 7 --quiet --export run.msgpack
@@ -67,12 +67,10 @@ export function helpText(): string {
   const isOwn = (row: object): boolean => !common.has(row);
   const ofJudges = Object.entries(JUDGES).flatMap(([name, judge]) => {
     const { faults, operators, invariants } = judge.tables?.(REGISTRY) ?? REGISTRY;
+    const flag = name === 'join' ? '--join on' : `--judge ${name}`;
     const actors = named([...faults, ...operators].filter(isOwn));
     const rules = [...Object.entries(judge.rules), ...named(invariants.filter(isOwn))];
-    return [
-      ...table(`Faults and actions of --judge ${name}`, actors),
-      ...table(`Rules of --judge ${name}`, rules),
-    ];
+    return [...table(`Faults and actions of ${flag}`, actors), ...table(`Rules of ${flag}`, rules)];
   });
   return [HEAD, ...flags, EXAMPLES, ...general, ...ofJudges].join('\n');
 }
@@ -241,8 +239,13 @@ export async function runSearch(context: Context): Promise<boolean> {
 /** The settings of the runs of each seed. A search without any has all judges. */
 function kindsOfRuns({ given: { settings }, base }: Context): Omit<SeedTask, 'seed'>[] {
   const isOpen = Object.keys({ ...settings, ...base }).length === 0;
-  const others = isOpen ? (['clients', 'disk', 'durable', 'join'] as const) : [];
-  return [{ settings, base }, ...others.map((judge) => ({ settings: { judge }, base }))];
+  const others: Settings[] = [
+    { judge: 'clients' },
+    { judge: 'disk' },
+    { judge: 'durable' },
+    { join: true },
+  ];
+  return [settings, ...(isOpen ? others : [])].map((one) => ({ settings: one, base }));
 }
 
 // ---- a smaller run ---------------------------------------------------------------------------------------------------

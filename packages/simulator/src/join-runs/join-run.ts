@@ -6,7 +6,6 @@ import { countUp } from '../collections.ts';
 import { primaryOf, replicasOf } from '../durable-writes/shards.ts';
 import { Traffic } from '../durable-writes/traffic.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
-import type { JudgedRun } from '../judges.ts';
 import type { Phases } from '../phases.ts';
 import { type Story, Timers } from '../story.ts';
 import { isPrimary, isVoter } from '../tables.ts';
@@ -24,7 +23,7 @@ const OPERATION_EVERY_MS = 150;
 /** Longer than a ban, and than the steward's longest rest. */
 const HEALING_MS_MAX = 90_000;
 
-export class JoinRun implements JudgedRun {
+export class JoinRun {
   readonly #world: ClusterWorld;
   readonly #pods: Pods;
   readonly #traffic: Traffic;
@@ -82,9 +81,9 @@ export class JoinRun implements JudgedRun {
     this.#clients.repeat(
       () => dice.exponential(OPERATION_EVERY_MS),
       () => {
-        const slot = dice.pick(SLOTS);
-        if (this.#clusterId !== null && !this.#witnessed.has(slot)) this.#witness(slot);
-        this.#traffic.act(slot);
+        const missing = SLOTS.filter((slot) => this.#clusterId && !this.#witnessed.has(slot));
+        for (const slot of missing) this.#witness(slot);
+        this.#traffic.act(dice.pick(SLOTS));
       },
     );
   }

@@ -42,16 +42,19 @@ export interface Caller extends NodeAddress {
   readonly isMember: boolean;
 }
 
+/** The hello of the node that was called, with what it knows of its callers. */
 export interface HelloReply extends Hello {
   readonly knowsCaller: boolean;
   readonly callers: readonly Caller[];
 }
 
+/** A node that has answered, and where. */
 export interface Contact extends HelloReply {
   readonly address: NodeAddress;
   readonly isListed: boolean;
 }
 
+/** The result of one visit to the list. */
 export interface Census {
   /** One for each node that has answered. */
   readonly contacts: readonly Contact[];

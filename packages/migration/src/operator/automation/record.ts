@@ -7,12 +7,14 @@ import { KEEPER_COUNT } from '../admin/durable-state.ts';
 import { callTo, type Step } from '../admin/steps.ts';
 import { isLive, type SurveyedNode } from '../admin/survey.ts';
 
+/** How many shards and replicas a cluster has. */
 export interface Shape {
   readonly shards: number;
   /** Of each shard, without its primary. */
   readonly replicas: number;
 }
 
+/** The id and the wanted shape of a cluster. */
 export interface ClusterRecord extends Shape {
   readonly id: string;
   /** 0 while the cluster is being founded. It serves no client then, so it can be given up. */
@@ -29,12 +31,14 @@ export interface ClusterRecord extends Shape {
   readonly leaving: readonly string[];
 }
 
+/** Of one shard. A larger number is taken for a typing error. */
 export const REPLICAS_MAX = 100;
 
 const RECORD =
   /^([0-9a-z]{40})\/(\d{1,15})\/(\d{1,15})\/(\d{1,15})\/(\d{1,5})\/(\d{1,3})\/(p?b?d?)\/([\w.:+-]*)$/;
 const RECORD_LENGTH_MAX = 1 << 20;
 
+/** The record with which a founding begins. */
 export function newRecord(id: string, { shards, replicas }: Shape): ClusterRecord {
   return {
     ...{ id, version: 0, step: 0, grownAt: 0, shards, replicas },
@@ -113,6 +117,7 @@ export function newestRecord(nodes: readonly SurveyedNode[]): ClusterRecord | nu
   return records.length === 0 ? null : records.reduce((a, b) => (isNewer(b, a) ? b : a));
 }
 
+/** The words of a CLUSTER AUTOMATION command. */
 export function automationOrder(...words: string[]): string[] {
   return ['CLUSTER', 'AUTOMATION', ...words];
 }

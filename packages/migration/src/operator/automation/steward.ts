@@ -14,6 +14,7 @@ import * as reshaping from './reshaping.ts';
 import { type Rule, Situation, waitFor } from './situation.ts';
 import { releaseSurplus, spreadCopies, spreadPrimaries } from './spreading.ts';
 
+/** What a round needs from the node that runs it. */
 export interface StewardOptions {
   /** The steward's own. */
   readonly address: NodeAddress;
@@ -42,6 +43,7 @@ function firstDue(situation: Situation, rules: readonly Rule[]): Step[] {
   return [];
 }
 
+/** Between its rounds it remembers only times, so a new one waits longer, but decides the same. */
 export class Steward {
   #run: Run | null = null;
   #absentSinceMs = new Map<string, number>();
