@@ -46,6 +46,16 @@ describe('slotmesh', () => {
     expect(second.stdout).toContain(`Failed listening on port ${port}`);
   });
 
+  it('founds a cluster with --join, and says at its stop that it has the last copy', async () => {
+    const [port, busPort] = [await freePort(), await freePort()];
+    const place = `--bind 127.0.0.1 --port ${port} --cluster-port ${busPort} --dbfilename joined.rdb`;
+    const server = start(...`--join localhost --shards 1 --replicas 0 ${place}`.split(' '));
+    await server.printed('Cluster state changed: ok');
+    await expect.poll(() => ask(port, 'SET', 'a', '1'), { timeout: 30_000 }).toBe('OK');
+    expect((await start('automation', `127.0.0.1:${port}`, 'pause').ended).code).toBe(0);
+    expect((await server.end()).stdout).toContain('may have the last copy of 16384 hash slots');
+  });
+
   it('says its version, and lists its commands', async () => {
     expect(await start('--version').ended).toMatchObject({
       code: 0,
