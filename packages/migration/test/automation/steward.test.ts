@@ -145,6 +145,21 @@ describe('healing', () => {
     until(site, () => field(site, 2, 'join_state') === 'member');
   });
 
+  it('hands nothing over to a replica that is stopping too, and saves the last copy', () => {
+    const site = joined(1, 1, { 'slotmesh-join': '10.0.0.1' });
+    const expectKeys = site.fill(5);
+    const [primary, replica] = site.servers.nodes;
+    replica.disk.intercept = ({ path }, proceed) => void (path.includes('.rdb') || proceed());
+    site.servers.connect(1).send(['SHUTDOWN', 'SAVE'], () => undefined);
+    site.servers.advance(10);
+    site.stop(0);
+    expect([primary.isRunning, replica.isRunning, primaries(site)]).toEqual([false, true, []]);
+    site.kill(1);
+    site.start(0);
+    awaitReady(site, 0);
+    expectKeys();
+  });
+
   it('hands over before a primary stops', () => {
     const site = joined(1, 2);
     const expectKeys = site.fill(5);

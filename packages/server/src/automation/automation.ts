@@ -2,7 +2,7 @@
 //
 // Without `--join` it only keeps what nodes.conf says about the cluster, so that one start without the flag erases nothing.
 
-import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import type { ClusterInput, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import type { Session, ShutdownRequest } from '@slotmesh/commands';
 import type { InfoField } from '@slotmesh/metrics';
 import { type ClusterRecord, parseHello, parseRecord } from '@slotmesh/migration/internal';
@@ -230,6 +230,11 @@ export class Automation implements ClusterFeature, SelfManagement {
     const isIn = state === 'adopting' ? topology.size > 1 : state === 'member' || state === 'spare';
     if (!isIn) return `this node is ${state}, and waits for ${this.#waitsFor || 'its next step'}`;
     return durable?.isMember === false ? 'this node may lack acknowledged writes' : null;
+  }
+
+  declines(input: ClusterInput): boolean {
+    if (input.kind !== 'message' || input.message.kind !== 'manualFailoverStart') return false;
+    return this.#parts.server.state === 'stopping' && input.message.header.replicaOf === null;
   }
 
   protectLastCopy(request: ShutdownRequest): ShutdownRequest {

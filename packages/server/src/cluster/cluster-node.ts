@@ -383,7 +383,7 @@ export class ClusterNode implements ClusterPort, Stage {
   // ---- events ------------------------------------------------------------------------------------------------------
 
   #input(input: ClusterInput): void {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.automation?.declines(input)) return;
     const { clocks, guard, heartbeat, instruments } = this.#parts;
     instruments.cluster?.stepping(input);
     try {

@@ -1,5 +1,6 @@
 // What the rest of a server asks the features of its cluster.
 
+import type { ClusterInput } from '@slotmesh/cluster-core';
 import type { DurablePort, ShutdownRequest } from '@slotmesh/commands';
 import type { AutomationPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
@@ -23,6 +24,8 @@ export interface SelfManagement extends AutomationPort {
   readonly isRetired: boolean;
   /** Why the cluster must not lose its next node yet, as a sentence without a full stop. */
   readonly notReadyReason: string | null;
+  /** Whether the input invites a node that is stopping to replace its primary, as when all nodes stop at once. */
+  declines(input: ClusterInput): boolean;
   /** To be called when a shutdown has handed over what it can. Returns the request with which it continues. */
   protectLastCopy(request: ShutdownRequest): ShutdownRequest;
 }
