@@ -14,6 +14,8 @@ import { parseAst } from 'rolldown/parseAst';
 
 const PACKAGES = fileURLToPath(new URL('../../packages/', import.meta.url));
 
+/** @typedef {{ node: { start: number, end: number }, text: string }} Edit */
+
 /** @returns {import('rolldown').Plugin} */
 export function plainFields() {
   return {
@@ -28,7 +30,11 @@ export function plainFields() {
  * @returns {string}
  */
 export function withPlainFields(code) {
-  const edits = [...editsIn(parseAst(code), new Map())].sort((a, b) => a.node.start - b.node.start);
+  if (!/\bclass\b/.test(code)) return code;
+  /** @type {Edit[]} */
+  const edits = [];
+  collectEdits(parseAst(code), new Map(), edits);
+  edits.sort((a, b) => a.node.start - b.node.start);
   let result = '';
   let at = 0;
   for (const { node, text } of edits) {
@@ -41,16 +47,16 @@ export function withPlainFields(code) {
 /**
  * @param {any} node a part of the syntax tree
  * @param {ReadonlyMap<string, string>} names the new name of each private member that is in scope
- * @returns {Generator<{ node: { start: number, end: number }, text: string }>}
+ * @param {Edit[]} edits receives the result
  */
-function* editsIn(node, names) {
+function collectEdits(node, names, edits) {
   if (node === null || typeof node !== 'object') return;
-  if (node.type === 'PrivateIdentifier') yield { node, text: `${names.get(node.name)}` };
+  if (node.type === 'PrivateIdentifier') edits.push({ node, text: `${names.get(node.name)}` });
   else if (node.operator === 'in' && node.left.type === 'PrivateIdentifier') {
-    yield { node: node.left, text: `'${names.get(node.left.name)}'` };
-    yield* editsIn(node.right, names);
+    edits.push({ node: node.left, text: `'${names.get(node.left.name)}'` });
+    collectEdits(node.right, names, edits);
   } else if (node.body?.type === 'ClassBody') {
-    yield* editsIn(node.superClass, names);
+    collectEdits(node.superClass, names, edits);
     const members = node.body.body;
     const prefix = node.id?.name ?? `class${node.start}`;
     const inner = new Map(names);
@@ -58,10 +64,14 @@ function* editsIn(node, names) {
       if (key?.type === 'PrivateIdentifier') inner.set(key.name, `${prefix}$${key.name}`);
     }
     for (const member of members) {
-      if (isRedundant(member, members)) yield { node: member, text: '' };
-      else yield* [...fractionBefore(member, inner), ...editsIn(member, inner)];
+      if (isRedundant(member, members)) edits.push({ node: member, text: '' });
+      else {
+        edits.push(...fractionBefore(member, inner));
+        collectEdits(member, inner, edits);
+      }
     }
-  } else for (const child of Object.values(node)) yield* editsIn(child, names);
+  } else if (Array.isArray(node)) for (const child of node) collectEdits(child, names, edits);
+  else for (const key in node) collectEdits(node[key], names, edits);
 }
 
 /**
