@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { keySlot } from '@slotmesh/crc16-slots';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { downloadEnvironment, hideExtraCertificates } from '../testing/extra-certificates.ts';
 
 it('samples are seeded', () => {
   expect(fc.sample(fc.integer(), 20)).toEqual(fc.sample(fc.integer(), 20));
@@ -22,4 +23,13 @@ it('a stack trace has the lines of the sources', async () => {
   const line = Number(/key-slot\.ts:(\d+)/.exec(stack)[1]);
   const source = new URL('../../packages/crc16-slots/src/key-slot.ts', import.meta.url);
   expect(readFileSync(source, 'utf8').split('\n')[line - 1]).toContain('throw ');
+});
+
+it('gives extra certificates only to programs that download', () => {
+  const env = { NODE_EXTRA_CA_CERTS: 'company.pem' };
+  // Once before each test file.
+  hideExtraCertificates(env);
+  hideExtraCertificates(env);
+  expect(env).not.toHaveProperty('NODE_EXTRA_CA_CERTS');
+  expect(downloadEnvironment(env).NODE_EXTRA_CA_CERTS).toBe('company.pem');
 });

@@ -5,5 +5,7 @@ import './equal-bytes.ts';
 import './source-lines.ts';
 import fc from 'fast-check';
 import { SEED } from '../lib/seed.mjs';
+import { hideExtraCertificates } from './extra-certificates.ts';
 
 fc.configureGlobal({ seed: SEED });
+hideExtraCertificates();

@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { linkPackages, PROJECTS, toolsOf, writeExamples } from '../../../scripts/check/examples.ts';
 import { capture, root } from '../../../scripts/lib/run.mjs';
 import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
+import { downloadEnvironment } from '../../../scripts/testing/extra-certificates.ts';
 import { needProgram } from '../../../scripts/testing/installed.ts';
 import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { describeBundlers } from './bundlers/suite.ts';
@@ -36,7 +37,7 @@ await db.close();
 
 const directory = temporaryDirectory('slotmesh-standalone-');
 const repository = join(directory.path, 'repository');
-const env: NodeJS.ProcessEnv = { ...process.env, npm_config_prefer_offline: 'true' };
+const env: NodeJS.ProcessEnv = { ...downloadEnvironment(), npm_config_prefer_offline: 'true' };
 
 function run(cwd: string, command: string, ...args: readonly string[]): Promise<string> {
   return capture(`${command} ${args.join(' ')}`, command, args, { cwd, env });

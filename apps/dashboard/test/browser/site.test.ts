@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
+import { downloadEnvironment } from '../../../../scripts/testing/extra-certificates.ts';
 import { endAll, Program } from '../../../slotmesh/test/support/program.ts';
 import { describeInChromium } from './support/suite.ts';
 import { WAIT_MS } from './support/tab.ts';
@@ -15,7 +16,8 @@ describeInChromium('the served site', (open) => {
   it('leads into the playground from its menu and from a scenario', {
     timeout: 900_000,
   }, async () => {
-    const site = new Program({ directory: process.cwd(), bin }, '--serve', '--port', '0');
+    const place = { directory: process.cwd(), bin, env: downloadEnvironment() };
+    const site = new Program(place, '--serve', '--port', '0');
     await site.printed('Ctrl-C');
     const url = /Manual: (\S+)/.exec(site.stdout)![1];
     expect(new URL(url).hostname).toBe('127.0.0.1');

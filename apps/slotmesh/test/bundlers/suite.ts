@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { linkPackages } from '../../../../scripts/check/examples.ts';
 import { capture, root } from '../../../../scripts/lib/run.mjs';
 import { until } from '../../../../scripts/testing/eventually.ts';
+import { downloadEnvironment } from '../../../../scripts/testing/extra-certificates.ts';
 import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
 import { Program } from '../support/program.ts';
 import { database, everything, HOSTS, SITE } from './sources.ts';
@@ -45,7 +46,8 @@ export function describeBundlers(project: string): void {
         'require.cjs': everything('require'),
         'hosts.mjs': HOSTS,
       });
-      await run(sources, 'npm', 'install', '--no-audit', '--prefer-offline', ESBUILD);
+      const install = ['install', '--no-audit', '--prefer-offline', ESBUILD];
+      await capture('npm install', 'npm', install, { cwd: sources, env: downloadEnvironment() });
       const linked = Object.entries(FROM_CHECKOUT);
       linkPackages(new Map(linked.map(([name, path]) => [name, join(root, path)])), sources);
     }, INSTALL_TIMEOUT_MS);

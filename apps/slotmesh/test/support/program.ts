@@ -5,16 +5,22 @@ import { WatchedProcess } from '../../../../scripts/testing/watched-process.ts';
 
 const BIN = fileURLToPath(new URL('../../bin/slotmesh', import.meta.url));
 
+interface Place {
+  readonly directory: string;
+  readonly bin: string;
+  readonly env?: NodeJS.ProcessEnv;
+}
+
 const started: Program[] = [];
 
 export class Program extends WatchedProcess {
   /** Starts `slotmesh` in a folder: that of the checkout, unless `bin` names another. */
-  constructor(place: string | { directory: string; bin: string }, ...args: readonly string[]) {
-    const { directory, bin } = typeof place === 'string' ? { directory: place, bin: BIN } : place;
-    const env = { ...process.env, INIT_CWD: directory };
+  constructor(place: string | Place, ...args: readonly string[]) {
+    const { directory, bin, env }: Place =
+      typeof place === 'string' ? { directory: place, bin: BIN } : place;
     super([process.execPath, bin, ...args], {
       cwd: directory,
-      env,
+      env: { ...(env ?? process.env), INIT_CWD: directory },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     started.push(this);
