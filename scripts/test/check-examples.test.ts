@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { firstTsBlock, linkPackages, PROJECTS, toolsOf, writeExamples } from '../check/examples.ts';
-import { temporaryDirectory } from '../testing/ports.ts';
+import { testFolder } from '../testing/lifetimes.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -16,7 +16,7 @@ it('takes the first block that is ts, whatever else is fenced before it', () => 
 });
 
 it('lets the compiler judge each example on its own', async () => {
-  const directory = temporaryDirectory();
+  const directory = testFolder();
   const right = [
     "import assert from 'node:assert/strict';",
     "import { keySlot } from '@slotmesh/crc16-slots';",
@@ -29,15 +29,14 @@ it('lets the compiler judge each example on its own', async () => {
     ['@example/right', readme(right)],
     ['@example/wrong', readme(wrong)],
   ]);
-  expect(writeExamples(readmes, directory.path)).toEqual(['right', 'wrong']);
+  expect(writeExamples(readmes, directory)).toEqual(['right', 'wrong']);
   const slots = join(root, 'packages/crc16-slots');
-  linkPackages(new Map([...toolsOf(root), ['@slotmesh/crc16-slots', slots]]), directory.path);
+  linkPackages(new Map([...toolsOf(root), ['@slotmesh/crc16-slots', slots]]), directory);
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
   for (const project of Object.keys(PROJECTS)) {
-    const args = [tsc, '--noEmit', '-p', join(directory.path, project), '--pretty', 'false'];
+    const args = [tsc, '--noEmit', '-p', join(directory, project), '--pretty', 'false'];
     const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
     expect(stdout).toMatch(/wrong\.ts\(\d,7\): error TS2322/);
     expect(stdout).not.toContain('right.ts');
   }
-  await directory.remove();
 });

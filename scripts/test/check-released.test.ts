@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { withMainPackage } from '../check/changesets.ts';
 import { checkDeprecated } from '../check/deprecated.ts';
 import { checkApi } from '../check/released/check-api.ts';
@@ -17,14 +17,13 @@ import { recordApi } from '../check/released/record-api.ts';
 import { findingsOf } from '../check/released/released.ts';
 import { parseSource } from '../check/source.ts';
 import type { Package } from '../check/workspace.ts';
-import { temporaryDirectory } from '../testing/ports.ts';
+import { useFolder } from '../testing/lifetimes.ts';
 
-const directory = temporaryDirectory();
-afterAll(directory.remove);
+const directory = useFolder();
 
 let checkouts = 0;
 function checkout(files: Record<string, string | object>): string {
-  const root = join(directory.path, String(checkouts++));
+  const root = join(directory, String(checkouts++));
   for (const [path, content] of Object.entries({ 'package.json': { type: 'module' }, ...files })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { commandFor } from '../lib/command.mjs';
 import { satisfies } from '../lib/engines.mjs';
 import { resolveSource } from '../lib/ts-hooks.mjs';
 import { fetchProblem, packageDirectories } from '../lib/workspace.mjs';
-import { temporaryDirectory } from '../testing/ports.ts';
+import { testFolder } from '../testing/lifetimes.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -147,8 +147,7 @@ describe('run', () => {
 });
 
 it('starts batch files through the shell on Windows, and all else directly', () => {
-  const { path, remove } = temporaryDirectory();
-  onTestFinished(remove);
+  const path = testFolder();
   for (const name of ['npm', 'npm.cmd', 'git.exe']) writeFileSync(join(path, name), '');
   const args = ['a & b', 'C:\\'];
   for (const name of ['npm', join(path, 'npm')]) {
@@ -161,8 +160,7 @@ it('starts batch files through the shell on Windows, and all else directly', () 
 });
 
 it('npm start passes arguments and signals to its launcher, and returns its exit code', async () => {
-  const { path: cwd, remove } = temporaryDirectory();
-  onTestFinished(remove);
+  const cwd = testFolder();
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   expect(Object.values(scripts).filter((line) => /(?<!^cd scripts && )exec /.test(line))).toEqual(
     [],

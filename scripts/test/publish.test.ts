@@ -7,7 +7,7 @@ import { formatFinding } from '../check/finding.ts';
 import { completeManifest } from '../check/manifests.ts';
 import { packPackage } from '../check/pack.ts';
 import { checkTarball, manifestProblems } from '../check/publish.ts';
-import { temporaryDirectory } from '../testing/ports.ts';
+import { testFolder } from '../testing/lifetimes.ts';
 
 function manifest(changes: object): string {
   const own = { name: '@example/fit', version: '1.0.0', exports: { '.': '' } };
@@ -29,21 +29,17 @@ async function check(changes: Record<string, string | null>): Promise<string[]> 
     'dist/commonjs/index.d.ts': 'export declare const a = 1;\n',
     ...changes,
   };
-  const directory = temporaryDirectory();
-  try {
-    for (const [path, text] of Object.entries(files)) {
-      if (text === null) continue;
-      await mkdir(dirname(join(directory.path, path)), { recursive: true });
-      await writeFile(join(directory.path, path), text);
-    }
-    const target = join(directory.path, 'tarballs');
-    await packPackage(directory.path, target);
-    const [name] = await readdir(target);
-    const tarball = new Uint8Array(await readFile(join(target, name)));
-    return (await checkTarball(tarball, 'fit')).map(formatFinding);
-  } finally {
-    await directory.remove();
+  const directory = testFolder();
+  for (const [path, text] of Object.entries(files)) {
+    if (text === null) continue;
+    await mkdir(dirname(join(directory, path)), { recursive: true });
+    await writeFile(join(directory, path), text);
   }
+  const target = join(directory, 'tarballs');
+  await packPackage(directory, target);
+  const [name] = await readdir(target);
+  const tarball = new Uint8Array(await readFile(join(target, name)));
+  return (await checkTarball(tarball, 'fit')).map(formatFinding);
 }
 
 describe('checkTarball', () => {

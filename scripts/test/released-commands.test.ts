@@ -15,7 +15,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { linkPackages } from '../check/examples.ts';
-import { freeClusterPort, temporaryDirectory } from '../testing/ports.ts';
+import { testFolder } from '../testing/lifetimes.ts';
+import { freeClusterPort } from '../testing/ports.ts';
 import { describeWithRedis } from '../testing/real-redis.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -78,8 +79,7 @@ function start(step: ReturnType<typeof stepsOf>[number], cwd: string, env: NodeJ
 
 describeWithRedis('the command lines of a release', () => {
   it.each(RELEASES)('give the results of %s', async (release) => {
-    const { path, remove } = temporaryDirectory();
-    onTestFinished(remove);
+    const path = testFolder();
     const { SLOTMESH_RELEASES, PATH } = process.env;
     install(SLOTMESH_RELEASES ? join(SLOTMESH_RELEASES, release) : ROOT, path, release);
     const env: NodeJS.ProcessEnv = { PATH: `${path}/bin:${PATH}`, FILES: join(FILES, release) };

@@ -23,12 +23,8 @@ import { open } from '../../apps/slotmesh/src/index.ts';
 import { linkPackages, toolsOf, writeExamples } from '../check/examples.ts';
 import { readManifests } from '../check/released/entries.ts';
 import { RECORDS } from '../check/released/guarantees.ts';
-import {
-  BUS_PORT_OFFSET,
-  freeClusterPort,
-  freePort,
-  temporaryDirectory,
-} from '../testing/ports.ts';
+import { forTest, testFolder } from '../testing/lifetimes.ts';
+import { BUS_PORT_OFFSET, freeClusterPort, freePort } from '../testing/ports.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const RELEASES = readdirSync(join(root, RECORDS)).map((file) => file.replace('.txt', ''));
@@ -45,21 +41,13 @@ const fileOf = (release: string, name: string) =>
   join(root, 'scripts/test/released', release, name);
 const textOf = (release: string, name: string) => readFileSync(fileOf(release, name), 'utf8');
 
-function folder(): string {
-  const directory = temporaryDirectory();
-  onTestFinished(directory.remove);
-  return directory.path;
-}
-
 function clientOf(port: number): Redis {
-  const client = new Redis(port, '127.0.0.1', { retryStrategy: null });
-  onTestFinished(() => client.disconnect());
-  return client;
+  return forTest(new Redis(port, '127.0.0.1', { retryStrategy: null }));
 }
 
 /** A client of a node that has started with the release's redis.conf and dump.rdb. */
 async function startWithFiles(release: string): Promise<Redis> {
-  const directory = folder();
+  const directory = testFolder();
   cpSync(fileOf(release, 'dump.rdb'), join(directory, 'dump.rdb'));
   const config = new Config();
   loadConfigText(config, textOf(release, 'redis.conf'));
@@ -76,7 +64,7 @@ describe.each(RELEASES)('release %s', (release) => {
     for (let i = 1; i < examples.length; i += 2) {
       readmes.set(examples[i], `\`\`\`ts\n${examples[i + 1]}\`\`\``);
     }
-    const directory = folder();
+    const directory = testFolder();
     const names = writeExamples(readmes, directory);
     const built = readManifests(root).map(({ name, folder }): [string, string] => [name, folder]);
     linkPackages(new Map([...built, ...toolsOf(root)]), directory);
@@ -129,7 +117,7 @@ describe.each(RELEASES)('release %s', (release) => {
     ['apps/node/bin/slotmesh-node', '--primaries', '1'],
   ])('wrote a cluster folder that %s starts', async (program, ...args) => {
     // The cluster has one node, so it can move to a free port.
-    const [directory, port] = [folder(), await freeClusterPort()];
+    const [directory, port] = [testFolder(), await freeClusterPort()];
     const shape = { ...JSON.parse(textOf(release, 'cluster/cluster.json.txt')), port };
     writeFileSync(join(directory, 'cluster.json'), JSON.stringify(shape));
     cpSync(fileOf(release, 'cluster/node'), join(directory, `node-${port}`), { recursive: true });
@@ -189,10 +177,10 @@ describe('the formats that began with 139cf5d6', () => {
   /** A primary and two replicas with durable writes, after kill -9. They move to free ports. */
   async function startShard(): Promise<Redis[]> {
     const ports = [await freeClusterPort(), await freeClusterPort(), await freeClusterPort()];
-    const secret = join(folder(), 'secret');
+    const secret = join(testFolder(), 'secret');
     writeFileSync(secret, '0123456789abcdef'.repeat(4));
     const start = (port: number, index: number) => {
-      const directory = folder();
+      const directory = testFolder();
       cpSync(fileOf(RELEASE, `durable-shard/${index}`), directory, { recursive: true });
       const table = textOf(RELEASE, `durable-shard/${index}/nodes.conf`).replace(
         /:(\d+)@\d+/g,
@@ -231,8 +219,7 @@ describe('the formats that began with 139cf5d6', () => {
       expect(await node.call('ACL', 'DRYRUN', 'reader', 'GET', 'text')).toBe('OK');
     }
     const cluster = [{ host: '127.0.0.1', port: Number(primary.options.port) }];
-    const proxy = await RedisProxy.start({ cluster, port: 0, crossSlot: true });
-    onTestFinished(() => proxy.stop());
+    const proxy = forTest(await RedisProxy.start({ cluster, port: 0, crossSlot: true }));
     const client = clientOf(proxy.port);
     await client.select(1);
     expect(await client.get('text')).toBe('in database 1');
@@ -240,18 +227,18 @@ describe('the formats that began with 139cf5d6', () => {
   });
 
   it('opens the ACL file', async () => {
-    const file = join(folder(), 'users.acl');
+    const file = join(testFolder(), 'users.acl');
     cpSync(fileOf(RELEASE, 'durable-shard/0/users.acl'), file);
-    const client = await startNode(folder(), await freeClusterPort(), `aclfile '${file}'`);
+    const client = await startNode(testFolder(), await freeClusterPort(), `aclfile '${file}'`);
     expect(await client.auth('reader', 'secret')).toBe('OK');
     await expect(client.dbsize()).rejects.toThrow('NOPERM');
   });
 
   it('restores a backup', async () => {
-    const [backup, port] = [folder(), await freeClusterPort()];
+    const [backup, port] = [testFolder(), await freeClusterPort()];
     cpSync(fileOf(RELEASE, 'backup'), backup, { recursive: true });
     renameSync(join(backup, 'backup.json.txt'), join(backup, 'backup.json'));
-    const client = await startNode(folder(), port, 'slotmesh-writable-delay-ms 0');
+    const client = await startNode(testFolder(), port, 'slotmesh-writable-delay-ms 0');
     await client.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16383);
     await expect.poll(() => client.call('CLUSTER', 'INFO')).toContain('cluster_state:ok');
     const tool = join(root, 'apps/cluster/bin/slotmesh-cluster');
@@ -281,31 +268,23 @@ describe('the formats that began with f5cd44a6', () => {
       run: ({ key }) => key.read(bucket)?.getFloat64(0) ?? null,
     });
     const extensions = [defineExtension({ name: 'limiter', commands: [tokens], types: [bucket] })];
-    const directory = folder();
+    const directory = testFolder();
     cpSync(fileOf(RELEASE, 'opened'), directory, { recursive: true });
-    const db = await open(directory, { extensions, port: false });
-    try {
-      for (const part of ['base', 'log']) {
-        expect(await db.call('GET', `text:${part}`)).toBe('hello');
-        expect(await db.call('JSON.GET', `document:${part}`)).toBe('{"n":3}');
-        expect(await db.call('BF.EXISTS', `filter:${part}`, 'item')).toBe(1);
-        expect(Number(await db.call('LIMIT.TOKENS', `bucket:${part}`))).toBe(6);
-      }
-    } finally {
-      await db.close();
+    const db = forTest(await open(directory, { extensions, port: false }));
+    for (const part of ['base', 'log']) {
+      expect(await db.call('GET', `text:${part}`)).toBe('hello');
+      expect(await db.call('JSON.GET', `document:${part}`)).toBe('{"n":3}');
+      expect(await db.call('BF.EXISTS', `filter:${part}`, 'item')).toBe(1);
+      expect(Number(await db.call('LIMIT.TOKENS', `bucket:${part}`))).toBe(6);
     }
   });
 
   it('opens the folder of a member', async () => {
-    const [dir, text] = [folder(), textOf(RELEASE, 'member/member.json.txt')];
+    const [dir, text] = [testFolder(), textOf(RELEASE, 'member/member.json.txt')];
     writeFileSync(join(dir, 'member.json'), text);
-    const member = await joinCluster({ port: await freePort(), dir });
-    try {
-      await member.ready();
-      expect(member.members.map(({ id }) => id)).toEqual([JSON.parse(text).state.id]);
-      expect(member.owns('room:42')).toBe(true);
-    } finally {
-      await member.close();
-    }
+    const member = forTest(await joinCluster({ port: await freePort(), dir }));
+    await member.ready();
+    expect(member.members.map(({ id }) => id)).toEqual([JSON.parse(text).state.id]);
+    expect(member.owns('room:42')).toBe(true);
   });
 });

@@ -3,12 +3,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { checkSite } from '../../docs/.vitepress/check-site.ts';
 import { repositoryAt, siteLink } from '../../docs/.vitepress/links.ts';
 import { packagePage } from '../../docs/.vitepress/packages.ts';
 import { packageDirectories } from '../lib/workspace.mjs';
-import { temporaryDirectory } from '../testing/ports.ts';
+import { testFolder } from '../testing/lifetimes.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -62,8 +62,7 @@ test('docs/packages/README.md lists every package', () => {
 });
 
 test('the check of a built site finds dead links, and what is loaded from other hosts', () => {
-  const { path, remove } = temporaryDirectory('slotmesh-site-');
-  onTestFinished(remove);
+  const path = testFolder();
   const files = {
     'zh/index.html': '<h2 id="1-槽">',
     'index.html': `

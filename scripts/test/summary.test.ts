@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import {
   concludeRun,
   countTests,
@@ -11,7 +11,7 @@ import {
   formatSlowest,
   sumCounts,
 } from '../lib/summary.mjs';
-import { temporaryDirectory } from '../testing/ports.ts';
+import { useFolder } from '../testing/lifetimes.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -70,8 +70,7 @@ function endGroup(group: number | undefined): void {
 }
 
 describe('the reporter in a real run of vitest', () => {
-  const directory = temporaryDirectory();
-  afterAll(() => directory.remove());
+  const directory = useFolder();
 
   /** Runs vitest over the given test files and concludes as `npm test` does. */
   async function runVitest(
@@ -79,7 +78,7 @@ describe('the reporter in a real run of vitest', () => {
     files: Record<string, string>,
     env: NodeJS.ProcessEnv = {},
   ): Promise<string> {
-    const project = join(directory.path, name);
+    const project = join(directory, name);
     mkdirSync(project);
     for (const [file, text] of Object.entries(files)) writeFileSync(join(project, file), text);
     const summary = join(project, 'summary.json');
@@ -165,7 +164,7 @@ describe('the reporter in a real run of vitest', () => {
         it('needs a tool', ({ skip }) => needProgram('a tool', false, skip));
       `,
     };
-    const nowhere = { PATH: directory.path };
+    const nowhere = { PATH: directory };
     expect(await runVitest('missing', files, { ...nowhere, CI: '' })).toBe(
       '1 passed, 0 failed, 3 skipped',
     );

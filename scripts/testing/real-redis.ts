@@ -59,3 +59,13 @@ export function describeWithRedis(name: string, fn: () => void): void {
   const isInstalled = redisServerVersion() !== null;
   describeIfInstalled('redis-server', isInstalled, name, () => stoppingServers(fn));
 }
+
+/** A `describe` whose tests share one reference server. */
+export function describeOnReference(name: string, fn: (server: RedisServer) => void): void {
+  describeWithReference(name, () => fn(useServer(startReference)));
+}
+
+/** A `describe` whose tests share one redis-server. */
+export function describeOnRedis(name: string, fn: (server: RedisServer) => void): void {
+  describeWithRedis(name, () => fn(useServer(startRedis)));
+}

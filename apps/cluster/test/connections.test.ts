@@ -4,14 +4,10 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/migration';
 import { ReplyError } from '@slotmesh/resp';
-import { afterEach, expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { NodeConnections } from '../src/connections.ts';
 import { TaskRunner } from '../src/task-runner.ts';
-
-const cleanups: (() => void)[] = [];
-afterEach(() => {
-  for (const cleanup of cleanups.splice(0)) cleanup();
-});
 
 /** `serve` gets each chunk that the client sends, and the number of the connection. */
 async function listen(
@@ -25,7 +21,7 @@ async function listen(
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
-  cleanups.push(() => server.close());
+  onTestFinished(() => void server.close());
   return server;
 }
 
@@ -44,9 +40,7 @@ function* calls(
 }
 
 function connect(login: readonly string[] | null = null): NodeConnections {
-  const connections = new NodeConnections(login);
-  cleanups.push(() => connections.close());
-  return connections;
+  return forTest(new NodeConnections(login));
 }
 
 it('collects replies that come in parts', async () => {
@@ -119,8 +113,7 @@ it('downloads nothing from another node', async () => {
   });
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const download = { address, node: 'own', greeting: [], command: ['SYNC'], timeoutMs: 60_000 };
-  const runner = new TaskRunner([]);
-  cleanups.push(() => runner.close());
+  const runner = forTest(new TaskRunner([]));
   const { replies } = await runner.run(
     (function* () {
       return yield { kind: 'download', downloads: [{ ...download, receive: () => true }] } as const;

@@ -2,8 +2,9 @@
 
 import { COMMANDS, CommandTable } from '@slotmesh/command-table';
 import { startCluster } from 'slotmesh/testing';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../../scripts/testing/eventually.ts';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { patternOf, textOf, wordOf } from '../page/model/bytes.ts';
 import { ClippingReader } from '../src/data/clipping-reader.ts';
 import { rightOf } from '../src/data/command-rights.ts';
@@ -57,8 +58,7 @@ const numbers = (length: number) => Array.from({ length }, (_, i) => String(i));
 
 describe('rights', () => {
   it('show no data for --allow-actions alone, or to another page', async () => {
-    const dashboard = await start({ allowsActions: true });
-    onTestFinished(() => dashboard.stop());
+    const dashboard = forTest(await start({ allowsActions: true }));
     for (const kind of ['keys', 'value', 'command']) {
       expect(await ask({ kind, line: 'GET a' }, dashboard)).toMatchObject({
         status: 403,
@@ -73,8 +73,7 @@ describe('rights', () => {
     const all = new CommandTable(COMMANDS).all;
     const reading = all.filter((one) => rightOf(one) === 'read' && one.facts.name !== 'help');
     expect(reading.filter(({ facts }) => /write|admin/.test(facts.flags ?? ''))).toEqual([]);
-    const reader = await start({ allowsData: true });
-    onTestFinished(() => reader.stop());
+    const reader = forTest(await start({ allowsData: true }));
     for (const line of ['"s\\x65t" a 1', 'EVAL_RO "return 1" 0', 'PUBLISH a b']) {
       expect((await ask({ kind: 'command', line }, reader)).reason).toContain('--allow-actions');
     }

@@ -4,6 +4,7 @@ import { keyForSlot } from '@slotmesh/crc16-slots';
 import { HEAT_CELL_SLOTS } from '@slotmesh/observer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../scripts/testing/eventually.ts';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import { Fleet, follow, introduce } from '../../../scripts/testing/servers/fleet.ts';
@@ -23,8 +24,7 @@ const PATIENT = ['--cluster-node-timeout', '60000', '--repl-diskless-sync-delay'
 
 function watchAndOperate(kind: ServerKind, name: RegExp, hasSlotStats = true): void {
   it('shows a cluster, fails over, rebalances, and survives a restart of its seed', async () => {
-    const fleet = new Fleet();
-    onTestFinished(() => fleet.dispose());
+    const fleet = forTest(new Fleet());
     const args = [...PATIENT, ...(hasSlotStats ? ['--cluster-slot-stats-enabled', 'yes'] : [])];
     const servers = await fleet.start([kind, kind, kind], args);
     const [first, second, replica] = servers;

@@ -8,6 +8,7 @@ import { EMPTY_VIEW, type Update } from '@slotmesh/observer';
 import { startCluster } from 'slotmesh/testing';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../scripts/testing/eventually.ts';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { describeWithPromtool, promtoolFindings } from '../../../scripts/testing/promtool.ts';
 import { type Dashboard, type DashboardOptions, startDashboard } from '../src/index.ts';
 import { BACKLOG_BYTES_MAX, VIEWERS_MAX, Viewers } from '../src/viewers.ts';
@@ -18,9 +19,7 @@ afterAll(() => cluster.stop());
 
 async function start(options: Partial<DashboardOptions> = {}): Promise<Dashboard> {
   const seeds = [{ host: '127.0.0.1', port: cluster.port }];
-  const dashboard = await startDashboard({ seeds, port: 0, ...options });
-  onTestFinished(() => dashboard.stop());
-  return dashboard;
+  return forTest(await startDashboard({ seeds, port: 0, ...options }));
 }
 
 /** `fetch` would not send every header and path. */

@@ -1,11 +1,11 @@
 import { ServerConnection } from '@slotmesh/connect';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { formCluster } from '../src/index.ts';
 import { startCluster } from '../src/testing/index.ts';
 
 it('finds a cluster formed while a slot is open, and leaves the slot so', async () => {
-  const cluster = await startCluster({ primaries: 2 });
-  onTestFinished(() => cluster.stop());
+  const cluster = forTest(await startCluster({ primaries: 2 }));
   const nodes = cluster.nodes.map(({ port, busPort }) => ({ host: '127.0.0.1', port, busPort }));
   const formed = await formCluster(nodes, { timeoutMs: 10_000 });
   const [source, target] = await Promise.all(

@@ -4,6 +4,7 @@ import { keyForSlot } from '@slotmesh/crc16-slots';
 import { expect, onTestFinished, test } from 'vitest';
 import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { ReplicaCluster } from '../../../scripts/testing/servers/replica-cluster.ts';
 import { slotmeshNode } from '../../../scripts/testing/servers/server-process.ts';
 import { startProxy } from './support/proxied-cluster.ts';
@@ -27,8 +28,7 @@ test('with I/O threads a queue keeps its jobs while its slot moves and its prima
   onTestFinished(() => cluster.dispose());
   const [source, target] = await cluster.primariesNow();
   const successor = cluster.shardOf(target).members.find((member) => member !== target);
-  const proxy = await startProxy([source.server], { nodeTimeoutSeconds: 60 });
-  onTestFinished(() => proxy.stop());
+  const proxy = forTest(await startProxy([source.server], { nodeTimeoutSeconds: 60 }));
   const [producer, consumer] = await Promise.all([0, 1].map(() => RawClient.open(proxy.port)));
   onTestFinished(() => {
     for (const client of [producer, consumer]) client.close();

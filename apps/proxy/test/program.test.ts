@@ -7,12 +7,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
-import {
-  describeWithRedis,
-  freePort,
-  runTool,
-  temporaryDirectory,
-} from '../../../scripts/testing/real-redis.ts';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
+import { describeWithRedis, freePort, runTool } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
 import { bin, portOf } from './support/program.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
@@ -21,8 +17,8 @@ describeWithRedis('slotmesh-proxy', () => {
   const cluster = useProxiedCluster(redisServer);
 
   it('takes its settings from a file, and answers all commands before it ends', async () => {
-    const directory = temporaryDirectory();
-    const file = join(directory.path, 'proxy.conf');
+    const directory = testFolder();
+    const file = join(directory, 'proxy.conf');
     writeFileSync(file, `cluster ${cluster.servers[0].address}\nport 0\n`);
     const child = spawn(process.execPath, [bin, file], { stdio: ['ignore', 'pipe', 'inherit'] });
     const exited = once(child, 'exit');
@@ -37,7 +33,6 @@ describeWithRedis('slotmesh-proxy', () => {
       expect(await exited).toEqual([0, null]);
     } finally {
       child.kill('SIGKILL');
-      await directory.remove();
     }
   });
 

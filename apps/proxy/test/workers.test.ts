@@ -5,16 +5,13 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addMetrics, countersOf } from '@slotmesh/proxy-core';
-import { afterEach, expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { RawClient } from '../../../scripts/testing/clients/raw-client.ts';
 import { eventually } from '../../../scripts/testing/eventually.ts';
-import {
-  describeWithRedis,
-  freePort,
-  runTool,
-  temporaryDirectory,
-} from '../../../scripts/testing/real-redis.ts';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
+import { describeWithRedis, freePort, runTool } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../../scripts/testing/servers/server-process.ts';
+import { isAlive } from '../../slotmesh/test/support/program.ts';
 import { bin } from './support/program.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 
@@ -47,14 +44,10 @@ it('adds the metrics of several workers', () => {
 
 describeWithRedis('a proxy with two workers', () => {
   const cluster = useProxiedCluster(redisServer);
-  const cleanups: (() => unknown)[] = [];
-  afterEach(async () => {
-    for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
-  });
 
   async function start(...settings: readonly string[]): Promise<Program> {
-    const directory = temporaryDirectory();
-    const [settingsFile, logFile] = ['proxy.conf', 'log'].map((name) => join(directory.path, name));
+    const directory = testFolder();
+    const [settingsFile, logFile] = ['proxy.conf', 'log'].map((name) => join(directory, name));
     const metricsPort = await freePort();
     writeFileSync(settingsFile, settings.join('\n'));
     const child = spawn(
@@ -66,13 +59,12 @@ describeWithRedis('a proxy with two workers', () => {
       { stdio: 'inherit' },
     );
     const exited = once(child, 'exit');
-    cleanups.push(async () => {
+    onTestFinished(async () => {
       child.kill('SIGKILL');
       await exited;
       await eventually('no worker is left', () => {
-        expect(program.workerIds().filter(isRunning)).toEqual([]);
+        expect(program.workerIds().filter(isAlive)).toEqual([]);
       });
-      await directory.remove();
     });
     const log = () => readFileSync(logFile, 'utf8');
     const port = await eventually('the proxy is ready', () => {
@@ -101,7 +93,7 @@ describeWithRedis('a proxy with two workers', () => {
       const client = await RawClient.open(port);
       expect(await client.call('PING')).toBe('+PONG\r\n');
       clients.push(client);
-      cleanups.push(() => client.close());
+      onTestFinished(() => client.close());
     }
     return clients;
   }
@@ -155,7 +147,7 @@ describeWithRedis('a proxy with two workers', () => {
     // The clients were distributed evenly, so two of them are still served.
     const replies = await Promise.allSettled(
       clients.map(async (client) => {
-        await eventually('the worker has ended', () => expect(isRunning(victim)).toBe(false));
+        await eventually('the worker has ended', () => expect(isAlive(victim)).toBe(false));
         return client.call('PING');
       }),
     );
@@ -232,12 +224,3 @@ describeWithRedis('a proxy with two workers', () => {
     expect(await run('2')).toEqual(alone);
   });
 });
-
-function isRunning(processId: number): boolean {
-  try {
-    process.kill(processId, 0);
-    return true;
-  } catch {
-    return false;
-  }
-}

@@ -4,7 +4,8 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { CliClient } from '../src/cli/client.ts';
 import { HISTORY_LINES_MAX, HistoryFile } from '../src/cli/history.ts';
@@ -71,10 +72,8 @@ it('warns once if the history cannot be saved', async () => {
 });
 
 it('says when it is not connected', async () => {
-  const server = await startServer();
-  onTestFinished(() => server.stop());
-  const client = new CliClient(server, {}, 60_000);
-  onTestFinished(() => client.close());
+  const server = forTest(await startServer());
+  const client = forTest(new CliClient(server, {}, 60_000));
   await client.call(['SELECT', '2']);
   server.kill();
   await expect(client.call(['PING'])).rejects.toThrow();

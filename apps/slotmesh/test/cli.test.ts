@@ -3,8 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { forTest, testFolder } from '../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../scripts/testing/ports.ts';
 import { describeWithRedis, runTool } from '../../../scripts/testing/real-redis.ts';
 import { startCluster, startServer, type TestServer } from '../src/testing/index.ts';
 
@@ -43,8 +44,7 @@ describeWithRedis('slotmesh cli', () => {
   });
 
   it('stores the same bytes as redis-cli from a file', async () => {
-    const directory = temporaryDirectory();
-    onTestFinished(directory.remove);
+    const directory = testFolder();
     const unit = fc.constantFrom(
       ...'"\'\\ \t\r\v\fanxX4\xe9\xa0',
       '\\x4a',
@@ -55,7 +55,7 @@ describeWithRedis('slotmesh cli', () => {
     const lines = fc
       .sample(word, 500)
       .map(([mark, text], i) => `RPUSH line:${i} ${mark}${text}${mark}\n`);
-    const file = `${directory.path}/commands`;
+    const file = `${directory}/commands`;
     writeFileSync(file, lines.join(''), 'latin1');
     const storedBy = async (program: string) => {
       await runTool('sh', ['-c', `${program} -p ${server.port} < '${file}'`]);
@@ -108,19 +108,15 @@ describe('slotmesh cli', () => {
   });
 
   it('says what is wrong with a login, without the password', async () => {
-    const locked = await startServer();
-    try {
-      await locked.call('CONFIG', 'SET', 'requirepass', 'p@ss');
-      const url = (password: string) => ['-u', `redis://:${password}@localhost`, 'PING'];
-      expect(await cli(locked.port, ...url('p%40ss'))).toMatchObject({ code: 0, stdout: 'PONG\n' });
-      expect((await cli(locked.port, 'PING')).stderr).toMatch(/NOAUTH.*REDISCLI_AUTH/);
-      const { code, stderr } = await cli(locked.port, ...url('secret'));
-      expect([code, stderr]).toEqual([1, expect.stringMatching(/WRONGPASS.*Check the password/)]);
-      expect(stderr).not.toContain('secret');
-      expect(await cli(server.port, ...url('secret'))).toMatchObject({ code: 0, stdout: 'PONG\n' });
-    } finally {
-      await locked.stop();
-    }
+    const locked = forTest(await startServer());
+    await locked.call('CONFIG', 'SET', 'requirepass', 'p@ss');
+    const url = (password: string) => ['-u', `redis://:${password}@localhost`, 'PING'];
+    expect(await cli(locked.port, ...url('p%40ss'))).toMatchObject({ code: 0, stdout: 'PONG\n' });
+    expect((await cli(locked.port, 'PING')).stderr).toMatch(/NOAUTH.*REDISCLI_AUTH/);
+    const { code, stderr } = await cli(locked.port, ...url('secret'));
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/WRONGPASS.*Check the password/)]);
+    expect(stderr).not.toContain('secret');
+    expect(await cli(server.port, ...url('secret'))).toMatchObject({ code: 0, stdout: 'PONG\n' });
   });
 
   it('prints JSON for scripts, and says by its exit code whether there was an error', async () => {
@@ -141,18 +137,14 @@ describe('slotmesh cli', () => {
   });
 
   it('follows the redirections of a cluster', async () => {
-    const cluster = await startCluster({ replicas: 0 });
-    try {
-      for (const key of ['a', 'b', 'c']) {
-        const [{ port }] = cluster.nodes;
-        expect(await cli(port, 'SET', key, '1')).toMatchObject({ code: 0, stdout: 'OK\n' });
-      }
-      const lines = ['MULTI', 'SET a 2', 'EXEC', 'GET a'];
-      const { stdout } = await pipe(lines, `${CLI} -p ${cluster.nodes[0].port}`);
-      expect(stdout).toMatch(/^OK\nMOVED .*\nEXECABORT .*\n1\n$/);
-    } finally {
-      await cluster.stop();
+    const cluster = forTest(await startCluster({ replicas: 0 }));
+    for (const key of ['a', 'b', 'c']) {
+      const [{ port }] = cluster.nodes;
+      expect(await cli(port, 'SET', key, '1')).toMatchObject({ code: 0, stdout: 'OK\n' });
     }
+    const lines = ['MULTI', 'SET a 2', 'EXEC', 'GET a'];
+    const { stdout } = await pipe(lines, `${CLI} -p ${cluster.nodes[0].port}`);
+    expect(stdout).toMatch(/^OK\nMOVED .*\nEXECABORT .*\n1\n$/);
   });
 
   it('repeats a command, changes the server, and answers help itself', async () => {

@@ -2,18 +2,18 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
-import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../scripts/testing/lifetimes.ts';
+import { freeClusterPort, freePort } from '../../../scripts/testing/ports.ts';
 import { Viewer } from '../../dashboard/test/support/viewer.ts';
 import { parseDashboardCommand } from '../src/dashboard/options.ts';
 import { DEFAULT_DASHBOARD_PORT } from '../src/ports.ts';
 import { occupy } from './support/occupy.ts';
 import { endAll, Program } from './support/program.ts';
 
-const directory = temporaryDirectory('slotmesh-dashboard-');
+const directory = useFolder();
 afterEach(endAll);
-afterAll(() => directory.remove());
 
 const urlOf = ({ stdout }: Program) => /^Dashboard: (.*)$/m.exec(stdout)?.[1] ?? '';
 
@@ -21,7 +21,7 @@ const urlOf = ({ stdout }: Program) => /^Dashboard: (.*)$/m.exec(stdout)?.[1] ??
 async function launch(...args: readonly string[]) {
   const port = await freeClusterPort();
   const shape = ['--primaries', '1', '--replicas', '0', '--port', `${port}`, '--reset'];
-  const launcher = new Program(directory.path, 'cluster', ...shape, '--proxy-port', 'no', ...args);
+  const launcher = new Program(directory, 'cluster', ...shape, '--proxy-port', 'no', ...args);
   return { port, launcher };
 }
 
@@ -53,7 +53,7 @@ describe('the command line', () => {
       port: null,
       options: { credentials: { password: 'nodes' }, password: 'page' },
     });
-    const file = join(directory.path, 'password');
+    const file = join(directory, 'password');
     writeFileSync(file, 'filed\n');
     const args = ['redis://:url@db', '--password-file', file];
     expect(parseDashboardCommand(args, environment)?.options).toMatchObject({
@@ -82,13 +82,7 @@ describe('slotmesh dashboard', () => {
     expect(launcher.stdout).not.toContain('Dashboard');
     await ask(port, 'CONFIG', 'SET', 'requirepass', 'right');
     const start = (password: string) =>
-      new Program(
-        directory.path,
-        'dashboard',
-        `redis://:${password}@127.0.0.1:${port}`,
-        '--port',
-        '0',
-      );
+      new Program(directory, 'dashboard', `redis://:${password}@127.0.0.1:${port}`, '--port', '0');
 
     const program = start('right');
     await program.printed('Ctrl-C');
@@ -107,7 +101,7 @@ describe('slotmesh dashboard', () => {
   it('refuses a port that is taken, and an open address without a password', async () => {
     const port = await occupied(await freePort());
     const run = (...args: string[]) =>
-      new Program(directory.path, 'dashboard', `127.0.0.1:${port}`, ...args).ended;
+      new Program(directory, 'dashboard', `127.0.0.1:${port}`, ...args).ended;
     expect(await run('--port', `${port}`)).toMatchObject({
       code: 1,
       stderr: `slotmesh dashboard: 127.0.0.1:${port} is taken\n`,

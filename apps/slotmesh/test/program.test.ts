@@ -2,17 +2,17 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
-import { freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../scripts/testing/ports.ts';
 import { occupy } from './support/occupy.ts';
 import { endAll, Program } from './support/program.ts';
 
-const directory = temporaryDirectory('slotmesh-program-');
+const directory = useFolder();
 afterEach(endAll);
-afterAll(() => directory.remove());
 
-const start = (...args: readonly string[]) => new Program(directory.path, ...args);
+const start = (...args: readonly string[]) => new Program(directory, ...args);
 
 describe('slotmesh', () => {
   it('starts a server on the next free port if the usual one is taken', async () => {
@@ -40,7 +40,7 @@ describe('slotmesh', () => {
     await server.printed('Ready to accept connections');
     expect(await ask(port, 'PING')).toBe('PONG');
 
-    writeFileSync(join(directory.path, 'own'), `port ${port}\n`);
+    writeFileSync(join(directory, 'own'), `port ${port}\n`);
     const second = await start('own', ...options).ended;
     expect(second.code).toBe(1);
     expect(second.stdout).toContain(`Failed listening on port ${port}`);

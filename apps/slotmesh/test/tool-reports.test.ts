@@ -2,6 +2,7 @@
 
 import { ReplyError, VerbatimText } from '@slotmesh/resp';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { execute } from '../../cluster/src/main.ts';
 import { formatReply } from '../src/cli/format.ts';
 import { startCluster, type TestCluster } from '../src/testing/index.ts';
@@ -46,15 +47,11 @@ it('check names what a user was refused', async () => {
 });
 
 it('check notes a shard on one machine, and keeps its exit code', async () => {
-  const shard = await startCluster({ primaries: 1, replicas: 1 });
-  try {
-    for (const node of shard.nodes)
-      await node.call('CONFIG', 'SET', 'cluster-announce-machine', 'm1');
-    const { code, text } = await tool('check', shard.nodes[0].port);
-    expect([code, text]).toEqual([0, expect.stringContaining('note: The loss of machine m1')]);
-  } finally {
-    await shard.stop();
-  }
+  const shard = forTest(await startCluster({ primaries: 1, replicas: 1 }));
+  for (const node of shard.nodes)
+    await node.call('CONFIG', 'SET', 'cluster-announce-machine', 'm1');
+  const { code, text } = await tool('check', shard.nodes[0].port);
+  expect([code, text]).toEqual([0, expect.stringContaining('note: The loss of machine m1')]);
 });
 
 it.each([['ECHO'], ['--json', 'ECHO'], ['NOSUCH']])('call %s escapes controls', async (...args) => {

@@ -1,9 +1,9 @@
 // What the comparisons with real servers in `@slotmesh/commands` cannot show.
 
 import { COMMANDS, CommandTable } from '@slotmesh/command-table';
-import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { argumentsOf } from '../../../scripts/testing/resp.ts';
 import { AclError, AclLog, formatAclFile, parseAclFile, type User, Users } from '../src/index.ts';
 
 const table = new CommandTable(COMMANDS);
@@ -11,9 +11,7 @@ const userOf = (rules: string) => new Users(table).build('u', rules.split(' '));
 
 /** The reason of the denial, or `ok`. */
 function verdictOf(user: User, line: string, database = 0): string {
-  const input = new CommandDecoder();
-  input.push(encodeCommand(line.split(' ')));
-  input.next();
+  const input = argumentsOf(line.split(' '));
   return user.check(table.resolve(input)!, input, database)?.reason ?? 'ok';
 }
 

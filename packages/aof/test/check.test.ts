@@ -4,12 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import {
-  describeWithRedis,
-  runRedisCli,
-  startRedis,
-  temporaryDirectory,
-} from '../../../scripts/testing/real-redis.ts';
+import { forTest, testFolder } from '../../../scripts/testing/lifetimes.ts';
+import { describeWithRedis, runRedisCli, startRedis } from '../../../scripts/testing/real-redis.ts';
 import { type AofVerdict, AofWriter } from '../src/index.ts';
 import { bytesOf, check, commandsOf, resp, SealedFile, textOf } from './support/files.ts';
 
@@ -261,25 +257,20 @@ describe('a file without seals', () => {
 
 describeWithRedis('redis-server', () => {
   test.each(['close', undefined] as const)('appends to our file, last mark: %s', async (mark) => {
-    const directory = temporaryDirectory('slotmesh-aof-');
+    const directory = testFolder();
     const { text } = new SealedFile().add('SET a 1').seal({ mark, history: HISTORY });
-    writeFileSync(join(directory.path, 'appendonly.aof'), bytesOf(text));
-    const server = await startRedis({ dir: directory.path, args: ['--appendonly', 'yes'] });
-    try {
-      await runRedisCli(['-p', `${server.port}`, 'APPEND', 'a', 'x'.repeat(600)]);
-      await server.stop();
-      const read = (name: string): string =>
-        readFileSync(join(directory.path, 'appendonlydir', name), 'latin1');
-      // An old single file becomes the base. What the server has written behind it is what it would append.
-      const both = read('appendonly.aof') + read('appendonly.aof.1.incr.aof');
-      const expected = { flaw: null, uncheckedCount: 2, isClosed: false };
-      expect(check(both)).toMatchObject({ ...expected, history: null });
-      const reopened = sealed([[['DEL', 'a']]], both).text;
-      expect(check(reopened)).toMatchObject(expected);
-      expect(commandsOf(reopened).map(([name]) => name)).toEqual(['SET', 'APPEND', 'DEL']);
-    } finally {
-      await server.stop();
-      await directory.remove();
-    }
+    writeFileSync(join(directory, 'appendonly.aof'), bytesOf(text));
+    const server = forTest(await startRedis({ dir: directory, args: ['--appendonly', 'yes'] }));
+    await runRedisCli(['-p', `${server.port}`, 'APPEND', 'a', 'x'.repeat(600)]);
+    await server.stop();
+    const read = (name: string): string =>
+      readFileSync(join(directory, 'appendonlydir', name), 'latin1');
+    // An old single file becomes the base. What the server has written behind it is what it would append.
+    const both = read('appendonly.aof') + read('appendonly.aof.1.incr.aof');
+    const expected = { flaw: null, uncheckedCount: 2, isClosed: false };
+    expect(check(both)).toMatchObject({ ...expected, history: null });
+    const reopened = sealed([[['DEL', 'a']]], both).text;
+    expect(check(reopened)).toMatchObject(expected);
+    expect(commandsOf(reopened).map(([name]) => name)).toEqual(['SET', 'APPEND', 'DEL']);
   });
 });

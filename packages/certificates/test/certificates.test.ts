@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
-import { expect, it, onTestFinished } from 'vitest';
-import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { expect, it } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import { CertificateAuthority, ensureCertificates, type Identity } from '../src/index.ts';
 
 const authority = CertificateAuthority.create();
@@ -41,18 +41,17 @@ it('issues certificates that both sides of a handshake accept, within their limi
 });
 
 it('keeps the valid files of a folder, and replaces the others', () => {
-  const directory = temporaryDirectory();
-  onTestFinished(directory.remove);
-  const files = ensureCertificates(directory.path);
+  const directory = testFolder();
+  const files = ensureCertificates(directory);
   const texts = () =>
     [files.ca, files.serverCert, files.clientCert].map((one) => `${readFileSync(one)}`);
   const first = texts();
   if (process.platform !== 'win32') expect(statSync(files.serverKey).mode & 0o077).toBe(0);
-  ensureCertificates(directory.path);
+  ensureCertificates(directory);
   expect(texts()).toEqual(first);
 
   writeFileSync(files.clientKey, 'damaged');
-  ensureCertificates(directory.path, ['cache.test']);
+  ensureCertificates(directory, ['cache.test']);
   expect(texts().map((text, index) => text === first[index])).toEqual([true, false, false]);
   expect(new X509Certificate(texts()[1]).checkHost('cache.test')).toBe('cache.test');
 });

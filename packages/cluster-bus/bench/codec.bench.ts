@@ -21,6 +21,7 @@ import {
   MessageFlag,
   type PingMessage,
 } from '../src/index.ts';
+import { bareHeader } from '../test/frames.ts';
 
 /** As many nodes as a large cluster has: the entries of each packet are picked from them. */
 const NODES = 1000;
@@ -51,18 +52,12 @@ function pingWith(entries: number, first: number): PingMessage {
   return {
     kind: 'ping',
     header: {
+      ...bareHeader,
       sender: nodes[0].node,
       currentEpoch: 12,
       configEpoch: 7,
       offset: 123_456_789,
       slots: SlotSet.parse('5461-10922'),
-      replicaOf: null,
-      host: '',
-      port: 7000,
-      altPort: 0,
-      busPort: 17000,
-      flags: 1,
-      clusterState: 'ok',
       messageFlags: MessageFlag.extensionData,
     },
     gossip: Array.from({ length: entries }, (_, i) => nodes[(first + 7 * i) % NODES]),

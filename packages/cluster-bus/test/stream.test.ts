@@ -3,6 +3,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import {
   BusDecodeError,
   BusDecoder,
@@ -24,15 +25,7 @@ function drain(decoder: BusDecoder): BusMessage[] {
 }
 
 /** The error that the next call throws. */
-function nextError(decoder: BusDecoder): BusDecodeError {
-  try {
-    decoder.next();
-  } catch (error) {
-    if (error instanceof BusDecodeError) return error;
-    throw error;
-  }
-  throw new Error('next() threw nothing');
-}
+const nextError = (decoder: BusDecoder) => thrownBy(BusDecodeError, () => decoder.next());
 
 /** Feeds `bytes` in chunks of the sizes that `size` gives. */
 function feed(bytes: Uint8Array, size: () => number): BusMessage[] {

@@ -1,14 +1,10 @@
 // Operator commands. The replies are compared with those of a real redis-server.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { until } from '../../../scripts/testing/eventually.ts';
-import {
-  describeWithRedis,
-  type RedisServer,
-  runRedisCli,
-  startRedis,
-} from '../../../scripts/testing/real-redis.ts';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
+import { describeWithRedis, runRedisCli, startRedis } from '../../../scripts/testing/real-redis.ts';
 import type { OperatorCommand } from '../src/index.ts';
 import { id, TestNode } from './support.ts';
 
@@ -90,14 +86,8 @@ const SESSIONS: Readonly<Record<string, readonly Step[]>> = {
 };
 
 describeWithRedis('operators get the replies of a real server', () => {
-  let server: RedisServer | null = null;
-  afterEach(async () => {
-    await server?.stop();
-    server = null;
-  });
-
   it.each(Object.keys(SESSIONS))('about %s', async (name) => {
-    server = await startRedis({ cluster: true });
+    const server = forTest(await startRedis({ cluster: true }));
     const real: string[] = [];
     const ours: string[] = [];
     const node = new TestNode();
@@ -110,9 +100,11 @@ describeWithRedis('operators get the replies of a real server', () => {
   });
 
   it('about a node that has keys, and about itself', async () => {
-    server = await startRedis({ cluster: true, args: ['--cluster-require-full-coverage', 'no'] });
+    const server = forTest(
+      await startRedis({ cluster: true, args: ['--cluster-require-full-coverage', 'no'] }),
+    );
     const cli = async (...args: string[]): Promise<string> => {
-      const { stdout } = await runRedisCli(['-p', String((server as RedisServer).port), ...args]);
+      const { stdout } = await runRedisCli(['-p', String(server.port), ...args]);
       return stdout.trim();
     };
     await cli('CLUSTER', 'ADDSLOTS', '15495');

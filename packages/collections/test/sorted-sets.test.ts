@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { textOf } from '../../../scripts/testing/bytes.ts';
 import { BufferCell, Collections, releaseTrees, shareTrees } from '../src/index.ts';
 import type { SortedSets } from '../src/sorted-sets/sorted-sets.ts';
 import { TestCell } from './support/test-cell.ts';
@@ -9,8 +10,6 @@ import { TestCell } from './support/test-cell.ts';
 type Row = readonly [member: string, score: number];
 
 const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
-const textOf = (bytes: Uint8Array, start: number, end: number): string =>
-  Buffer.from(bytes.subarray(start, end)).toString('latin1');
 
 function compareRows([member, score]: Row, [otherMember, otherScore]: Row): number {
   return score - otherScore || (member < otherMember ? -1 : member > otherMember ? 1 : 0);

@@ -6,12 +6,11 @@ import { expect, test } from 'vitest';
 import { askInResp3 as ask } from '../../../scripts/testing/clients/test-client.ts';
 import { describeWithNewerServers, REDIS_8 } from '../../../scripts/testing/newer-servers.ts';
 import {
-  describeWithRedis,
+  describeOnRedis,
   describeWithReference,
   type RedisServer,
   startRedis,
   startReference,
-  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   COMMANDS,
@@ -194,9 +193,7 @@ describeWithReference('the table', () => {
   });
 });
 
-describeWithRedis('the table', () => {
-  const server = useServer(startRedis);
-
+describeOnRedis('the table', (server) => {
   test('has every command of Redis 7.0', async () => {
     const names = table.all.map(({ fullName }) => fullName).filter((name) => !LATER.has(name));
     expect(names.sort()).toEqual([...(await commandsOf(server)).keys()].sort());

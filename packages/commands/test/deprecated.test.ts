@@ -2,7 +2,6 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { MemoryKeyspace } from '@slotmesh/keyspace';
-import { CommandDecoder, encodeCommand, ReplyWriter } from '@slotmesh/resp';
 import { expect, it } from 'vitest';
 import {
   CommandProcessor,
@@ -10,8 +9,8 @@ import {
   DatasetWriter,
   PubSub,
   type ServerFacts,
-  Session,
 } from '../src/index.ts';
+import { releasedClient } from './support/released-client.ts';
 
 const unused = (): never => {
   throw new Error('unused');
@@ -31,37 +30,7 @@ function olderHost({ bySlot = false } = {}) {
     cluster: null,
   });
   let clients = 0;
-  /** Returns a function that sends commands, and returns the replies that have come since. */
-  const connect = () => {
-    const none = () => undefined;
-    const session = new Session({
-      id: ++clients,
-      address: '127.0.0.1:50000',
-      localAddress: '127.0.0.1:6379',
-      isLocal: true,
-      isUnixSocket: false,
-      isTls: false,
-      nowMs: 1000,
-      authenticated: true,
-      reply: new ReplyWriter(),
-      transport: {
-        wake: none,
-        flush: none,
-        close: none,
-        setReading: none,
-        inputBytes: 0,
-        outputBytes: 0,
-        descriptor: -1,
-      },
-    });
-    processor.connect(session);
-    const decoder = new CommandDecoder();
-    return (...commands: string[]): string => {
-      for (const command of commands) decoder.push(encodeCommand(command.split(' ')));
-      while (decoder.next()) processor.execute(session, decoder);
-      return new TextDecoder().decode(session.reply.take());
-    };
-  };
+  const connect = () => releasedClient(processor, ++clients, 1000, { setReading: () => undefined });
   return { keyspace, processor, connect };
 }
 

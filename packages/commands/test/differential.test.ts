@@ -4,12 +4,12 @@
 import { expect, test } from 'vitest';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
+  describeOnReference,
   describeWithRedis,
   describeWithReference,
   type RedisServer,
   startRedis,
   startReference,
-  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   CLUSTER_LINES,
@@ -27,6 +27,7 @@ import { TestNode } from './support/test-node.ts';
 import {
   anonymous,
   differences,
+  differing,
   ourReplies,
   ourSession,
   realReplies,
@@ -48,9 +49,7 @@ function isComparable(command: TestCommand): boolean {
   return !DIFFERENT.some((pattern) => pattern.test(line));
 }
 
-describeWithReference('replies equal those of Valkey', () => {
-  const server = useServer(startReference);
-
+describeOnReference('replies equal those of Valkey', (server) => {
   async function compare(commands: readonly TestCommand[], protocol: 2 | 3): Promise<string[]> {
     const first: TestCommand[] = protocol === 3 ? [HELLO3, ['FLUSHALL']] : [['FLUSHALL']];
     const all = [...first, ...commands.filter(isComparable)];
@@ -112,8 +111,7 @@ describeWithReference('DEBUG answers as Valkey does', () => {
       ];
       const node = new TestNode({ debug: 'yes' });
       node.nowMs = Date.now();
-      const theirs = await realReplies(server.port, commands);
-      expect(differences(commands, ourReplies(node, commands), theirs).join('\n')).toBe('');
+      expect(await differing(server.port, commands, node)).toBe('');
       await server.stop();
     });
   }

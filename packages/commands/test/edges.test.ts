@@ -1,10 +1,11 @@
 // Numbers at the edges of 32, 53 and 64 bits: every command takes, refuses and gives back the same ones as Valkey.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithReference,
   type RedisServer,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import { testCluster } from './support/cluster-node.ts';
 import { edgeCommands } from './support/edge-commands.ts';
@@ -25,12 +26,8 @@ const INCOMPARABLE = 'client|list';
 describeWithReference('numbers at the edges', () => {
   for (const isCluster of [false, true]) {
     const name = isCluster ? 'in cluster mode' : 'alone';
-    let server: RedisServer;
-    beforeAll(async () => {
-      const args = ['--slowlog-log-slower-than', '-1'];
-      server = await startReference({ cluster: isCluster, args });
-    });
-    afterAll(() => server.stop());
+    const args = ['--slowlog-log-slower-than', '-1'];
+    const server = useServer(() => startReference({ cluster: isCluster, args }));
 
     for (const [command, commands] of edgeCommands(isCluster)) {
       if (command === INCOMPARABLE) continue;

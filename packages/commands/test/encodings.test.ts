@@ -1,11 +1,7 @@
 // Small lists and sets against Valkey: when they change their encoding, the order of members, and their memory.
 
 import { expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../scripts/testing/real-redis.ts';
 import { grownFrom } from './support/compare-with-redis.ts';
 import { set } from './support/replicating.ts';
 import { TestNode } from './support/test-node.ts';
@@ -30,9 +26,7 @@ const LISTS = ['RPUSH KEY TEXT', 'LPUSH KEY TEXT', 'RPUSH KEY TEXT TEXT TEXT', '
 const many = (count: number, text: (i: number) => string): string[] =>
   Array.from({ length: count }, (_, i) => text(i));
 
-describeWithReference('small lists and sets', () => {
-  const server = useServer(startReference);
-
+describeOnReference('small lists and sets', (server) => {
   /** Runs the commands on both servers, which are empty and have these directives. */
   async function replies(
     directives: Readonly<Record<string, string>>,

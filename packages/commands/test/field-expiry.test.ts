@@ -1,13 +1,13 @@
 // Random commands on hashes with fields that expire, here and on newer servers: Valkey's replies, and what replicas get from both. Times are absolute or far
 // apart, so that it does not matter when a command runs.
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   describeWithNewerServers,
   type NewerServer,
   VALKEY_9,
 } from '../../../scripts/testing/newer-servers.ts';
-import { type RedisServer, startRedis } from '../../../scripts/testing/real-redis.ts';
+import { startRedis, useServer } from '../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from './support/compare-with-redis.ts';
 import { lines } from './support/corpus.ts';
 import { FIELD_LINES } from './support/field-lines.ts';
@@ -76,12 +76,8 @@ function contentOf(node: TestNode): string[] {
 
 function compareWith(newer: NewerServer): void {
   const { command } = newer;
-  let server: RedisServer;
-  beforeAll(async () => {
-    const args = ['--repl-diskless-sync', 'no', '--repl-ping-replica-period', '3600'];
-    server = await startRedis({ command, args });
-  });
-  afterAll(() => server.stop());
+  const args = ['--repl-diskless-sync', 'no', '--repl-ping-replica-period', '3600'];
+  const server = useServer(() => startRedis({ command, args }));
 
   // The words of the two streams differ: ours name only the fields that have changed.
   test('a replica of ours has the same from both streams', async () => {

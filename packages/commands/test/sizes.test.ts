@@ -2,11 +2,7 @@
 // blocks, and each boundary depends on the elements as well.
 
 import { expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../scripts/testing/real-redis.ts';
 import { compareWithRedis } from './support/compare-with-redis.ts';
 import type { TestCommand } from './support/transcript.ts';
 
@@ -54,9 +50,7 @@ const ELEMENTS: Readonly<Record<string, (i: number) => string>> = {
   'longer texts': (i) => `${i}${'x'.repeat(60)}`,
 };
 
-describeWithReference('collections of every size', () => {
-  const server = useServer(startReference);
-
+describeOnReference('collections of every size', (server) => {
   for (const [kind, { write, read }] of Object.entries(KINDS)) {
     test.each(Object.entries(ELEMENTS))(`${kind}: %s`, async (_, element) => {
       const commands = COUNTS.flatMap((count) => {

@@ -2,11 +2,7 @@
 
 import type { DetachedValue } from '@slotmesh/keyspace';
 import { describe, expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../scripts/testing/real-redis.ts';
 import { lines } from './support/corpus.ts';
 import { type TestClient, TestNode } from './support/test-node.ts';
 import { differences, ourReplies, realReplies, type TestCommand } from './support/transcript.ts';
@@ -65,9 +61,7 @@ function commandsOn(key: string, text: string): TestCommand[] {
   return lines(text.replaceAll(/\bK\b/g, key).replaceAll(/; |;$/gm, '\n'));
 }
 
-describeWithReference('commands on keys that hold no string', () => {
-  const server = useServer(startReference);
-
+describeOnReference('commands on keys that hold no string', (server) => {
   for (const key of KEYS) {
     for (const [name, text] of Object.entries({ STRING_COMMANDS, KEY_COMMANDS })) {
       test(`${name.toLowerCase().replace('_', ' ')} on a ${key}`, async () => {

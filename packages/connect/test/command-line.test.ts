@@ -1,9 +1,9 @@
 // Addresses, flags and password files as people type and save them.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { useFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   CONNECTION_FLAGS,
   formatAddress,
@@ -14,8 +14,7 @@ import {
   withoutPassword,
 } from '../src/index.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'connect-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = useFolder();
 
 function fileWith(content: string | Uint8Array): string {
   writeFileSync(join(folder, 'password'), content);

@@ -3,6 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { expect, it } from 'vitest';
 import { Durability, parseMessage } from '../src/index.ts';
+import { factsOf } from './fixtures.ts';
 
 const SOURCE_BEFORE = 's:1:1:0:a:on:0-9:a/1:a,b,c::s:0:';
 const SOURCE_AFTER = 's:1:2:5:b:on::b/1:a,b,c::s:2:';
@@ -15,22 +16,11 @@ function afterHearing(slots: string, ...records: string[]): Durability {
     nowMs: 0,
     saved: [],
     options: { memberTimeoutMs: 1000, downAfterMs: 15_000, replicasMin: 0 },
-    facts: {
+    facts: factsOf('a', {
       self: () => ({ node: 'a', dataId: '1' }),
       slots: () => SlotSet.parse(slots),
-      isPrimary: () => true,
-      mayLead: () => true,
-      mayAcknowledge: () => true,
-      isPrimaryFailing: () => false,
-      offset: () => 0,
-      markOffset: () => 0,
-      isStreamHeld: () => false,
-      replicas: () => [],
-      shardNodes: () => [],
       isOfShard: (node) => node === 'a' || node === 'r',
-      reachableNodes: () => [],
-      isGone: () => false,
-    },
+    }),
   });
   for (const record of records) {
     machine.step(0, { kind: 'message', from: 'b', message: parseMessage(`tell=${record}`)! }, []);

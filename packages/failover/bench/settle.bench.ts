@@ -7,6 +7,7 @@ import { seededRandom } from '@slotmesh/machine';
 import { type NodeIndex, Topology } from '@slotmesh/topology';
 import { type BenchCase, formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
 import { Failover, type FailoverEffect } from '../src/index.ts';
+import { OPTIONS } from '../test/support.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const idOf = (i: number): string => i.toString(16).padStart(40, '0');
@@ -28,17 +29,7 @@ function nodeAmong(size: number, self: number, effects: FailoverEffect[]): Failo
   topology.clusterState = 'ok';
   const failover = new Failover({
     topology,
-    options: {
-      nodeTimeoutMs: 15_000,
-      replicaNoFailover: false,
-      replicaValidityFactor: 10,
-      allowReplicaMigration: true,
-      migrationBarrier: 1,
-      replPingPeriodMs: 10_000,
-      manualFailoverTimeoutMs: 5000,
-      electionStrategy: 'redis',
-      lease: true,
-    },
+    options: { ...OPTIONS, nodeTimeoutMs: 15_000 },
     random: seededRandom(1),
     facts: {
       replicationOffset: () => 0,

@@ -4,6 +4,7 @@ import type { BareMessage, BusHeader } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Random, seededRandom } from '@slotmesh/machine';
 import { type NodeIndex, Topology } from '@slotmesh/topology';
+import { bareHeader } from '../../cluster-bus/test/frames.ts';
 import type {
   FailoverEffect,
   FailoverFacts,
@@ -93,19 +94,14 @@ export function header(topology: Topology, sender: string, fields: Partial<BusHe
   const primary = topology.primaryOf(node);
   const head = primary === -1 ? node : primary;
   return {
+    ...bareHeader,
     sender: id(sender),
     currentEpoch: topology.currentEpoch,
     configEpoch: topology.configEpochOf(head),
     offset: 0,
     slots: topology.slotsOf(head),
     replicaOf: primary === -1 ? null : topology.idOf(primary),
-    host: '',
-    port: 7000,
-    altPort: 0,
-    busPort: 17_000,
     flags: 0,
-    clusterState: 'ok' as const,
-    messageFlags: 0,
     ...fields,
   };
 }

@@ -7,6 +7,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
 import { type LinkId, Topology } from '@slotmesh/topology';
 import { type BenchCase, formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
+import { bareHeader } from '../../cluster-bus/test/frames.ts';
 import type { GossipEffect, GossipInput } from '../src/index.ts';
 import { Gossip } from '../src/internal/index.ts';
 
@@ -57,19 +58,13 @@ function nodeThatKnows(known: number): Gossip {
 }
 
 function header(): BusHeader {
-  const { host: _, ...ports } = addressOf(1);
   return {
+    ...bareHeader,
     sender: idOf(1),
     currentEpoch: 0,
     configEpoch: 0,
     offset: 0,
     slots: SlotSet.of(1),
-    replicaOf: null,
-    host: '',
-    ...ports,
-    flags: 1,
-    clusterState: 'ok',
-    messageFlags: 0,
   };
 }
 

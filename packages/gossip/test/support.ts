@@ -10,6 +10,7 @@ import {
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
 import { type LinkId, type NodeIndex, Topology } from '@slotmesh/topology';
+import { bareHeader } from '../../cluster-bus/test/frames.ts';
 import type { GossipEffect, GossipInput, GossipOptions, GossipParts } from '../src/index.ts';
 import { Gossip } from '../src/internal/index.ts';
 
@@ -105,19 +106,11 @@ export class Bench {
 
 export function header(letter: string, fields: Partial<BusHeader> = {}): BusHeader {
   return {
+    ...bareHeader,
     sender: id(letter),
     currentEpoch: 0,
     configEpoch: 0,
     offset: 0,
-    slots: SlotSet.EMPTY,
-    replicaOf: null,
-    host: '',
-    port: 7000,
-    altPort: 0,
-    busPort: 17000,
-    flags: 1,
-    clusterState: 'ok',
-    messageFlags: 0,
     ...fields,
   };
 }

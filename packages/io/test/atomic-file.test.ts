@@ -1,16 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   FileError,
   type FileSystem,
@@ -27,10 +19,9 @@ const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 let dir: string;
 let path: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'slotmesh-io-'));
+  dir = testFolder();
   path = join(dir, 'nodes.conf');
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** The real file system with the n-th operation (from 0) failing as `code`; counts them. */
 function failing(failAt: number, code: string): FileSystem & { calls: string[] } {

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer, Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { forTest, testFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   type CloseReason,
   Connection,
@@ -16,9 +16,7 @@ import { nodeInternals } from '../src/node-internals.ts';
 import { deferred } from './deferred.ts';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
-const cleanups: (() => void)[] = [];
 afterEach(() => {
-  for (const cleanup of cleanups.splice(0).reverse()) cleanup();
   vi.restoreAllMocks();
 });
 
@@ -70,8 +68,7 @@ function serve(answer: (served: Served, chunk: Uint8Array) => void = () => undef
     first.resolve(served);
     return served;
   };
-  const listener = listenTcp({ host: '127.0.0.1', port: 0 }, accept);
-  cleanups.push(() => listener.close());
+  const listener = forTest(listenTcp({ host: '127.0.0.1', port: 0 }, accept));
   return { port: listener.port, served: first.promise, accept };
 }
 
@@ -79,7 +76,7 @@ function client(target: number | string, allowHalfOpen = false): Socket {
   const place = typeof target === 'string' ? { path: target } : { port: target, host: '127.0.0.1' };
   const socket = connect({ ...place, allowHalfOpen });
   socket.on('error', () => undefined);
-  cleanups.push(() => socket.destroy());
+  onTestFinished(() => void socket.destroy());
   return socket;
 }
 
@@ -150,7 +147,7 @@ describeBothWays('an accepted connection', () => {
     // By this clock the handler takes long for each chunk.
     let nowMs = 0;
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => ++nowMs);
-    cleanups.push(() => clock.mockRestore());
+    onTestFinished(() => clock.mockRestore());
     const chunks: Served[] = [];
     const all: Served[] = [];
     const listener = listenTcp({ host: '127.0.0.1', port: 0 }, (connection) => {
@@ -158,7 +155,7 @@ describeBothWays('an accepted connection', () => {
       all.push(new Served(connection, (served) => chunks.push(served)));
       return all[all.length - 1];
     });
-    cleanups.push(() => listener.close());
+    onTestFinished(() => listener.close());
     const long = client(listener.port);
     await waitFor(() => all.length === 1);
     const short = client(listener.port);
@@ -256,7 +253,7 @@ describeBothWays('an accepted connection', () => {
     await once(socket, 'data');
     socket.resume();
     const sending = setInterval(() => socket.write('x'), 20);
-    cleanups.push(() => clearInterval(sending));
+    onTestFinished(() => clearInterval(sending));
     const server = await served;
     expect(await server.closed).toEqual({ kind: 'closed' });
     expect(server.received.toString()).toBe('quit');
@@ -274,7 +271,7 @@ describeBothWays('an accepted connection', () => {
       },
       onClosed: () => undefined,
     }));
-    cleanups.push(() => listener.close());
+    onTestFinished(() => listener.close());
     const socket = client(listener.port, true);
     socket.end('a question');
     expect(await readAll(socket)).toBe('the answer');
@@ -293,7 +290,7 @@ describeBothWays('an accepted connection', () => {
         onClosed: () => undefined,
       };
     });
-    cleanups.push(() => listener.close());
+    onTestFinished(() => listener.close());
     const socket = client(listener.port);
     const connection = await accepted.promise;
     // More than the buffers of the system hold, so a part has to wait for the reader.
@@ -365,8 +362,7 @@ describeBothWays('listeners', () => {
 
   it('open IPv4 and IPv6 on one port side by side', async () => {
     const { accept } = await serve();
-    const four = listenTcp({ host: '0.0.0.0', port: 0 }, accept);
-    cleanups.push(() => four.close());
+    const four = forTest(listenTcp({ host: '0.0.0.0', port: 0 }, accept));
     let six: Listener | null = null;
     try {
       six = listenTcp({ host: '::', port: four.port }, accept);
@@ -378,8 +374,7 @@ describeBothWays('listeners', () => {
   });
 
   it('make a unix socket with the mode asked for, in place of one that was left', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'slotmesh-unix-'));
-    cleanups.push(() => rmSync(dir, { recursive: true, force: true }));
+    const dir = testFolder();
     const path = join(dir, 'node.sock');
     writeFileSync(path, '');
     const { accept, served } = await serve();
@@ -409,8 +404,7 @@ describe('limits of the OS', () => {
   });
 
   it('the path of a unix socket is not cut short', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'slotmesh-io-'));
-    cleanups.push(() => rmSync(dir, { recursive: true }));
+    const dir = testFolder();
     const path = join(dir, 'é'.repeat(54));
     await expect(listenUnix({ path }, serve().accept)).rejects.toThrow(/ENAMETOOLONG/);
     expect(readdirSync(dir)).toEqual([]);

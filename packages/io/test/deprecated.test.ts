@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   Backoff,
   type BufferedConnection,
@@ -87,16 +87,15 @@ it('connects again after a link was idle for too long', async () => {
 });
 
 it('saves the latest state once for many requests, and removes leftovers', async () => {
-  const directory = temporaryDirectory();
-  onTestFinished(directory.remove);
-  const path = join(directory.path, 'state');
+  const directory = testFolder();
+  const path = join(directory, 'state');
   let writes = 0;
   const file = new DurableFile(path, () => Buffer.from(`write ${++writes}`));
   await Promise.all([file.save(), file.save(), file.save()]);
   expect(readFileSync(path, 'utf8')).toBe('write 2');
   writeFileSync(`${path}.tmp-1-1`, '');
   await expect(removeLeftovers(path, nodeFileSystem)).resolves.toEqual(['state.tmp-1-1']);
-  expect(readdirSync(directory.path)).not.toContain('state.tmp-1-1');
+  expect(readdirSync(directory)).not.toContain('state.tmp-1-1');
 });
 
 it('doubles the delay between attempts, and keeps a clock that ignores jumps', () => {

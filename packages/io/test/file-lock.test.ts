@@ -1,10 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import {
   FileError,
   FileLock,
@@ -21,7 +22,7 @@ let dir: string;
 let path: string;
 const children: ChildProcess[] = [];
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'slotmesh-lock-'));
+  dir = testFolder();
   path = join(dir, 'nodes.conf');
 });
 afterEach(async () => {
@@ -30,7 +31,6 @@ afterEach(async () => {
     process.kill('SIGKILL');
     await once(process, 'exit');
   }
-  rmSync(dir, { recursive: true, force: true });
 });
 
 /** A process that tries to take the lock; resolves to its answer. */
@@ -47,12 +47,7 @@ async function contender(): Promise<{ process: ChildProcess; answer: string }> {
 describe('FileLock', () => {
   it('is held once, refused to others, and given back', () => {
     const lock = FileLock.acquire(path);
-    let error: unknown;
-    try {
-      FileLock.acquire(path);
-    } catch (thrown) {
-      error = thrown;
-    }
+    const error = thrownBy(Error, () => FileLock.acquire(path));
     expect(error).toBeInstanceOf(FileLockedError);
     expect(error).toMatchObject({ code: 'LOCKED', path, holderPid: process.pid });
     lock.release();

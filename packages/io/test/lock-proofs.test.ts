@@ -3,10 +3,10 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import { flock } from '../src/lock/flock.ts';
 import { HeldLock } from '../src/lock/held-lock.ts';
 import { listeningSocket } from '../src/lock/listening-socket.ts';
@@ -18,8 +18,7 @@ const LOCKED = expect.objectContaining({ code: 'LOCKED' });
 const built = (name: string) => JSON.stringify(new URL(`../dist/lock/${name}.js`, import.meta.url));
 
 function newFolder(name = 'data') {
-  const root = fs.mkdtempSync(join(tmpdir(), 'slotmesh-proof-'));
-  onTestFinished(() => fs.rmSync(root, { recursive: true }));
+  const root = testFolder();
   fs.mkdirSync(join(root, name));
   return join(root, name);
 }

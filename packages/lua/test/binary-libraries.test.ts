@@ -1,8 +1,8 @@
 // The libraries `bit`, `struct` and `cmsgpack`, compared with those of redis-server.
 
 import fc from 'fast-check';
-import { afterAll, beforeAll, test } from 'vitest';
-import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
+import { test } from 'vitest';
+import { describeOnReference } from '../../../scripts/testing/real-redis.ts';
 import { type LuaFunction, LuaTable, type LuaValue, NULL_POINTER } from '../src/index.ts';
 import { bitLibrary } from '../src/libraries/bit.ts';
 import { cmsgpackLibrary } from '../src/libraries/cmsgpack/library.ts';
@@ -35,12 +35,8 @@ const numbers = fc.oneof(
   fc.integer({ min: 0, max: 66 }).map((n) => -(2 ** n) - 1),
 );
 
-describeWithReference('like the libraries of Valkey', () => {
-  let real: RealLua;
-  beforeAll(async () => {
-    real = await RealLua.start();
-  });
-  afterAll(() => real.stop());
+describeOnReference('like the libraries of Valkey', (server) => {
+  const real = new RealLua(server);
 
   test('odd arguments', async () => {
     await real.expectSame(

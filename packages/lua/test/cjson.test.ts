@@ -1,8 +1,8 @@
 // The library `cjson`, compared with the one of redis-server.
 
 import fc from 'fast-check';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
+import { expect, test } from 'vitest';
+import { describeOnReference } from '../../../scripts/testing/real-redis.ts';
 import { type LuaFunction, LuaTable, type LuaValue, NULL_POINTER } from '../src/index.ts';
 import { cjsonLibrary } from '../src/libraries/cjson/library.ts';
 import { withOddArguments } from './support/odd-arguments.ts';
@@ -257,12 +257,8 @@ test('a table that contains itself is an error', () => {
   );
 });
 
-describeWithReference('like the cjson of Valkey', () => {
-  let real: RealLua;
-  beforeAll(async () => {
-    real = await RealLua.start();
-  });
-  afterAll(() => real.stop());
+describeOnReference('like the cjson of Valkey', (server) => {
+  const real = new RealLua(server);
 
   test('odd arguments', async () => {
     await real.expectSame(

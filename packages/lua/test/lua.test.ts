@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import {
   allOf,
   argumentError,
@@ -14,15 +15,7 @@ function run(source: string, lua = new Lua()): readonly LuaValue[] {
   return allOf(lua.call(lua.compile(source, '@script')));
 }
 
-function errorOf(action: () => unknown): LuaValue {
-  try {
-    action();
-  } catch (error) {
-    if (error instanceof LuaError) return error.value;
-    throw error;
-  }
-  throw new Error('nothing was thrown');
-}
+const errorOf = (act: () => unknown) => thrownBy(LuaError, act).value;
 
 it('makes local functions anew where a program can notice it', () => {
   const source = `

@@ -1,8 +1,8 @@
 // Text of numbers and numbers in texts, compared with the Lua of redis-server.
 
 import fc from 'fast-check';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
+import { expect, test } from 'vitest';
+import { describeOnReference } from '../../../scripts/testing/real-redis.ts';
 import { formatNumber, parseInteger, parseNumber } from '../src/strings/numbers.ts';
 import { type Call, RealLua } from './support/real-lua.ts';
 
@@ -140,12 +140,8 @@ test('a number that calculations make of nothing is -nan, as on x86', () => {
   expect(formatNumber(Number.NaN)).toBe('-nan');
 });
 
-describeWithReference('like the Lua of Valkey', () => {
-  let real: RealLua;
-  beforeAll(async () => {
-    real = await RealLua.start();
-  });
-  afterAll(() => real.stop());
+describeOnReference('like the Lua of Valkey', (server) => {
+  const real = new RealLua(server);
 
   test('chosen numbers and texts', async () => {
     await real.expectSame([

@@ -1,8 +1,8 @@
 // The library `string`, compared with the one of redis-server.
 
 import fc from 'fast-check';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
+import { expect, test } from 'vitest';
+import { describeOnReference } from '../../../scripts/testing/real-redis.ts';
 import { Lua, LuaError, type LuaFunction, LuaTable, type LuaValue } from '../src/index.ts';
 import { stringLibrary } from '../src/libraries/string.ts';
 import { withOddArguments } from './support/odd-arguments.ts';
@@ -310,12 +310,8 @@ test('strings that would be too long are refused', () => {
   expectTooLong('gsub', 'a'.repeat(2 ** 20), '.+', '%0'.repeat(300));
 });
 
-describeWithReference('like the string library of Valkey', () => {
-  let real: RealLua;
-  beforeAll(async () => {
-    real = await RealLua.start();
-  });
-  afterAll(() => real.stop());
+describeOnReference('like the string library of Valkey', (server) => {
+  const real = new RealLua(server);
 
   test('odd arguments', async () => {
     await real.expectSame(

@@ -8,14 +8,13 @@ import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { needProgram } from '../../../scripts/testing/installed.ts';
-import { freeClusterPort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
+import { freeClusterPort } from '../../../scripts/testing/ports.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 function install(example: string) {
-  const project = temporaryDirectory();
-  const cwd = project.path;
-  onTestFinished(() => project.remove());
+  const cwd = testFolder();
   for (const part of ['package.json', 'dist/program']) {
     cpSync(join(root, 'packages/member', part), join(cwd, 'node_modules/@slotmesh/member', part), {
       recursive: true,

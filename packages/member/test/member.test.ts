@@ -3,22 +3,17 @@ import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { expect, it } from 'vitest';
+import { forTest, testFolder } from '../../../scripts/testing/lifetimes.ts';
 import { decodePacket } from '../src/formats.ts';
 import { joinCluster, keySlot, type MemberOptions } from '../src/index.ts';
 import { MapStore } from './map-store.ts';
 
-function folder() {
-  const directory = temporaryDirectory();
-  onTestFinished(() => directory.remove());
-  return directory.path;
-}
-
 async function start(options: Partial<MemberOptions> = {}) {
-  const member = await joinCluster({ port: 0, dir: folder(), ...options });
-  onTestFinished(() => member.close());
-  return member.on('warning', () => {});
+  return forTest(await joinCluster({ port: 0, dir: testFolder(), ...options })).on(
+    'warning',
+    () => {},
+  );
 }
 
 it.each([
@@ -126,7 +121,7 @@ it.each([true, false])(
 );
 
 it('refuses the folder of a cluster with another name', async () => {
-  const dir = folder();
+  const dir = testFolder();
   for (const name of [undefined, 'shop']) {
     const member = await start({ dir, name });
     await member.ready();
@@ -148,7 +143,7 @@ it('does not join with another secret, and says where to look', async () => {
 });
 
 it('refuses a folder or a port in use, and a damaged file', async () => {
-  const [dir, other] = [folder(), folder()];
+  const [dir, other] = [testFolder(), testFolder()];
   const member = await start({ dir });
   await expect(start({ dir })).rejects.toMatchObject({ code: 'LOCKED' });
   await expect(start({ dir: other, port: member.self.port })).rejects.toMatchObject({
@@ -164,7 +159,7 @@ it('refuses a folder or a port in use, and a damaged file', async () => {
 });
 
 it('continues from a file of format 1, with a greater epoch', async () => {
-  const dir = folder();
+  const dir = testFolder();
   copyFileSync(new URL('format-1.txt', import.meta.url), join(dir, 'member.json'));
   const member = await start({ dir });
   await member.ready();

@@ -1,8 +1,8 @@
 // `Server.processor` as a program for an earlier release uses it: with sessions of its own, whose transport has no `resume`.
 
-import { CommandDecoder, encodeCommand, ReplyWriter } from '@slotmesh/resp';
 import { expect, it } from 'vitest';
-import { CommandProcessor, PubSub, Session } from '../../commands/src/index.ts';
+import { CommandProcessor, PubSub } from '../../commands/src/index.ts';
+import { releasedClient } from '../../commands/test/support/released-client.ts';
 import { MemoryServers } from '../src/index.ts';
 
 function start() {
@@ -10,35 +10,7 @@ function start() {
   servers.nodes[0].start();
   servers.advance(0);
   const { processor } = servers.nodes[0].server;
-  const none = () => undefined;
-  const session = new Session({
-    id: 1000,
-    address: '127.0.0.1:50000',
-    localAddress: '127.0.0.1:6379',
-    isLocal: true,
-    isUnixSocket: false,
-    isTls: false,
-    nowMs: 0,
-    authenticated: true,
-    reply: new ReplyWriter(),
-    transport: {
-      wake: none,
-      flush: none,
-      close: none,
-      inputBytes: 0,
-      outputBytes: 0,
-      descriptor: -1,
-    },
-  });
-  processor.connect(session);
-  const decoder = new CommandDecoder();
-  /** Returns the replies that have come since the last call. */
-  const send = (...commands: string[]): string => {
-    for (const command of commands) decoder.push(encodeCommand(command.split(' ')));
-    while (decoder.next()) processor.execute(session, decoder);
-    return new TextDecoder().decode(session.reply.take());
-  };
-  return { servers, processor, send };
+  return { servers, processor, send: releasedClient(processor, 1000, 0) };
 }
 
 it('executes what a session has sent while it was blocked', () => {

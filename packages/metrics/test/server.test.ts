@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithPromtool, promtoolFindings } from '../../../scripts/testing/promtool.ts';
 import { runRedisCli, startRedis } from '../../../scripts/testing/redis-server.ts';
@@ -87,16 +88,12 @@ describeWithPromtool('promtool', () => {
 
 describeWithNewerServers('the INFO of a real server', (server) => {
   it('gives all that the usual boards read', async () => {
-    const redis = await startRedis({ command: server.command, cluster: true });
-    try {
-      const ask = async (...args: string[]) =>
-        (await runRedisCli(['-p', `${redis.port}`, ...args])).stdout;
-      const text = pageOf(
-        parseInfo((await ask('CLUSTER', 'INFO')) + (await ask('INFO', 'all', 'slotmesh'))),
-      );
-      expect(BOARD_METRICS.filter((name) => !text.includes(`# TYPE ${name} `))).toEqual([]);
-    } finally {
-      await redis.stop();
-    }
+    const redis = forTest(await startRedis({ command: server.command, cluster: true }));
+    const ask = async (...args: string[]) =>
+      (await runRedisCli(['-p', `${redis.port}`, ...args])).stdout;
+    const text = pageOf(
+      parseInfo((await ask('CLUSTER', 'INFO')) + (await ask('INFO', 'all', 'slotmesh'))),
+    );
+    expect(BOARD_METRICS.filter((name) => !text.includes(`# TYPE ${name} `))).toEqual([]);
   });
 });

@@ -1,9 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import {
   formatNodesConf,
   type NodesConf,
   type NodesConfDialect,
+  NodesConfError,
   type NodesConfErrorCode,
   type NodesConfNode,
   nodesConfFromJson,
@@ -136,14 +138,7 @@ describe('a file', () => {
   });
 });
 
-function refusalOf(file: string): { reason: string } {
-  try {
-    parseNodesConf(file);
-  } catch (error) {
-    return error as { reason: string };
-  }
-  throw new Error('the file was read');
-}
+const refusalOf = (file: string) => thrownBy(NodesConfError, () => parseNodesConf(file));
 
 describe('nothing is written that could not be read', () => {
   const refused: [NodesConfErrorCode, string, NodesConf][] = [

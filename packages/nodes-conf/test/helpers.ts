@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import { type NodesConf, NodesConfError, type NodesConfErrorCode } from '../src/index.ts';
 
 export const VECTORS = ['redis7-0', 'redis7-4', 'valkey8-0', 'valkey8-4'] as const;
@@ -21,20 +22,11 @@ export function plain(conf: NodesConf): unknown {
 
 /** The error that `act` throws, which must be of that code and, if given, that line. */
 export function expectRefusal(act: () => unknown, code: NodesConfErrorCode, line?: number): void {
-  const error = thrownBy(act);
+  const error = thrownBy(Error, act);
   expect(error).toBeInstanceOf(NodesConfError);
   expect({ code: (error as NodesConfError).code, message: (error as Error).message }).toEqual({
     code,
     message: expect.stringMatching(/./),
   });
   if (line !== undefined) expect((error as NodesConfError).line).toBe(line);
-}
-
-function thrownBy(act: () => unknown): unknown {
-  try {
-    act();
-  } catch (error) {
-    return error;
-  }
-  throw new Error('nothing was thrown');
 }

@@ -3,14 +3,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   describeWithRedis,
   freeClusterPort,
   type RedisServer,
   runRedisCli,
   startRedis,
-  temporaryDirectory,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   formatNodesConf,
@@ -84,16 +84,15 @@ function cluster(port: number): NodesConf {
 
 describeWithRedis('nodes.conf beside redis-server', () => {
   it('loads the file that we wrote, and writes one that says the same', async () => {
-    const folder = temporaryDirectory('slotmesh-nodes-conf-');
-    onTestFinished(() => folder.remove());
-    const file = join(folder.path, 'nodes.conf');
+    const folder = testFolder();
+    const file = join(folder, 'nodes.conf');
     const port = await freeClusterPort();
     const conf = cluster(port);
     writeFileSync(file, formatNodesConf(conf));
     const server = await startRedis({
       cluster: true,
       port,
-      dir: folder.path,
+      dir: folder,
       args: ['--cluster-announce-hostname', 'a.example'],
     });
     expect(server.log()).toContain("Skipping unknown cluster config variable 'slotmesh-nodes'");
@@ -111,10 +110,9 @@ describeWithRedis('nodes.conf beside redis-server', () => {
   });
 
   it('writes a file that we load, and loads it again as we save it', async () => {
-    const folder = temporaryDirectory('slotmesh-nodes-conf-');
-    onTestFinished(() => folder.remove());
-    const file = join(folder.path, 'nodes.conf');
-    const first = await startRedis({ cluster: true, dir: folder.path });
+    const folder = testFolder();
+    const file = join(folder, 'nodes.conf');
+    const first = await startRedis({ cluster: true, dir: folder });
     await ask(first, 'CLUSTER', 'ADDSLOTSRANGE', '0', '99', '16000', '16383');
     await ask(first, 'CLUSTER', 'SET-CONFIG-EPOCH', '12');
     await ask(first, 'CLUSTER', 'SAVECONFIG');
@@ -126,7 +124,7 @@ describeWithRedis('nodes.conf beside redis-server', () => {
     expect(topology.slotsOf(topology.self).toString()).toBe('0-99 16000-16383');
     expect([topology.currentEpoch, topology.configEpochOf(topology.self)]).toEqual([12, 12]);
     writeFileSync(file, formatNodesConf(conf));
-    const second = await startRedis({ cluster: true, port: first.port, dir: folder.path });
+    const second = await startRedis({ cluster: true, port: first.port, dir: folder });
     expect(await ask(second, 'CLUSTER', 'NODES')).toMatch(
       new RegExp(`^${self} .* myself,master - 0 0 12 connected 0-99 16000-16383$`),
     );

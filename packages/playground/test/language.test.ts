@@ -2,20 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import { parseScenario, runScenario, ScenarioError } from '../src/index.ts';
 import { CONDITIONS } from '../src/language/conditions.ts';
 import { ACTIONS } from '../src/language/line.ts';
 import { VALUES } from '../src/language/values.ts';
 
-function errorOf(act: () => unknown): ScenarioError {
-  try {
-    act();
-  } catch (error) {
-    if (error instanceof ScenarioError) return error;
-    throw error;
-  }
-  throw new Error('nothing was thrown');
-}
+const errorOf = (act: () => unknown) => thrownBy(ScenarioError, act);
 
 describe('reading a scenario', () => {
   it('finds the title, the cluster, and the steps in both languages', () => {

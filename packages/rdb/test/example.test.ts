@@ -3,14 +3,14 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { linkPackages } from '../../../scripts/check/examples.ts';
 import { root } from '../../../scripts/lib/run.mjs';
-import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../scripts/testing/lifetimes.ts';
 import { RDB_FILE } from './support/vectors.ts';
 
 const program = readFileSync(join(root, 'docs/examples/rdb-to-json.mjs'), 'utf8');
-const { path: cwd, remove } = temporaryDirectory('slotmesh-rdb-example-');
+const cwd = useFolder();
 const run = (file: string, input: Uint8Array | string = '') =>
   spawnSync(process.execPath, ['main.mjs', file], { cwd, input, encoding: 'utf8' });
 
@@ -19,7 +19,6 @@ beforeAll(() => {
   writeFileSync(join(cwd, 'main.mjs'), program);
   writeFileSync(join(cwd, 'dump.rdb'), RDB_FILE);
 });
-afterAll(remove);
 
 it('prints a file of redis-server as JSON lines, in at most 80 lines of code', () => {
   const { status, stdout } = run('dump.rdb');

@@ -1,6 +1,7 @@
 // Input that Redis 7.0.15 does not write: other forms, damage, and announced lengths that are too large.
 
 import { describe, expect, it } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import {
   NO_EXPIRY,
   parseDumpPayload,
@@ -30,15 +31,7 @@ function events(file: Uint8Array): RdbEvent[] {
   return found;
 }
 
-function errorOf(act: () => unknown): RdbError {
-  try {
-    act();
-  } catch (error) {
-    if (error instanceof RdbError) return error;
-    throw error;
-  }
-  throw new Error('nothing was thrown');
-}
+const errorOf = (act: () => unknown) => thrownBy(RdbError, act);
 
 const readValue = (type: number, ...body: readonly (Uint8Array | readonly number[])[]): unknown =>
   plain(parseDumpPayload(payloadOf(concat([type], ...body))).value);
@@ -358,15 +351,7 @@ describe('announced lengths that are too large', () => {
 });
 
 describe('the writer', () => {
-  const usage = (act: () => unknown): string => {
-    try {
-      act();
-    } catch (error) {
-      if (error instanceof RdbUsageError) return error.code;
-      throw error;
-    }
-    return 'nothing was thrown';
-  };
+  const usage = (act: () => unknown) => thrownBy(RdbUsageError, act).code;
   const key = bytesOf('k');
 
   it('refuses what the format or the version cannot express, and writes nothing', () => {

@@ -3,12 +3,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   describeWithRedis,
   type RedisServer,
   runTool,
   startRedis,
-  temporaryDirectory,
 } from '../../../scripts/testing/real-redis.ts';
 import { dumpPayload, parseDumpPayload, RdbReader, RdbWriter } from '../src/index.ts';
 import { bytesOf, cut, isSame, plain, randomOf } from './support/bytes.ts';
@@ -175,13 +175,13 @@ describeWithRedis('files and payloads of redis-server', () => {
   it('writes files that redis-check-rdb accepts and redis-server loads, in each version', async () => {
     const digest = await client.text('DEBUG', 'DIGEST');
     for (const version of [9, 10]) {
-      const folder = temporaryDirectory('slotmesh-rdb-');
-      writeFileSync(join(folder.path, 'dump.rdb'), rewrite(file, version));
-      const check = await runTool('redis-check-rdb', [join(folder.path, 'dump.rdb')]);
+      const folder = testFolder();
+      writeFileSync(join(folder, 'dump.rdb'), rewrite(file, version));
+      const check = await runTool('redis-check-rdb', [join(folder, 'dump.rdb')]);
       expect(check.stdout).toContain('RDB looks OK');
       expect(check.code).toBe(0);
       const args = ['--enable-debug-command', 'yes'];
-      const other = await startRedis({ dir: folder.path, args });
+      const other = await startRedis({ dir: folder, args });
       const there = await RedisClient.open(other.port);
       // Version 9 does not contain what streams store since version 10. The digest of streams does not include it.
       expect(await there.text('DEBUG', 'DIGEST'), `version ${version}`).toBe(digest);
@@ -194,7 +194,6 @@ describeWithRedis('files and payloads of redis-server', () => {
       }
       there.close();
       await other.stop();
-      await folder.remove();
     }
   });
 });

@@ -3,8 +3,9 @@
 
 import assert from 'node:assert/strict';
 import { seededRandom } from '@slotmesh/machine';
-import { CommandArguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
+import { type CommandArguments, encodeCommand } from '@slotmesh/resp';
 import { casesOf, interleave, printTimes } from '../../../scripts/bench-kit.ts';
+import { argumentsOf } from '../../../scripts/testing/resp.ts';
 import { DEFAULT_REPLICATION_OPTIONS, PrimaryStream } from '../src/index.ts';
 import { Replication, type ReplicationEffect } from '../src/internal/index.ts';
 
@@ -21,22 +22,13 @@ function newMachine(): Replication {
   });
 }
 
-function argumentsOf(...words: string[]): CommandArguments {
-  const decoder = new CommandDecoder();
-  decoder.push(encodeCommand(words));
-  assert(decoder.next());
-  const args = new CommandArguments();
-  decoder.moveTo(args);
-  return args;
-}
-
 /** A primary whose replicas, numbered from 1, are online. */
 function withReplicas(count: number): Replication {
   const machine = newMachine();
   const step = machine.step.bind(machine, NOW_MS);
   const common = { kind: 'command' as const, remoteHost: 'r' };
   for (let client = 1; client <= count; client++) {
-    step({ ...common, client, args: argumentsOf('PSYNC', '?', '-1') }, NOWHERE);
+    step({ ...common, client, args: argumentsOf(['PSYNC', '?', '-1']) }, NOWHERE);
     step({ kind: 'snapshotStarted', snapshot: client }, NOWHERE);
     step({ kind: 'snapshotLength', snapshot: client, bytes: 0 }, NOWHERE);
     step({ kind: 'snapshotEnd', snapshot: client }, NOWHERE);
@@ -101,7 +93,7 @@ function follow(operations: number, chunk: Uint8Array, commands: number): number
 
 export async function run({ quick }: { quick: boolean }): Promise<void> {
   const operations = quick ? 64 : 64_000;
-  const args = argumentsOf('SET', 'key:000000012345', 'x'.repeat(64));
+  const args = argumentsOf(['SET', 'key:000000012345', 'x'.repeat(64)]);
   const encoded = encodeCommand(['SET', 'key:000000012345', 'x'.repeat(64)]);
   const chunk = new Uint8Array(Buffer.concat(Array.from({ length: 64 }, () => encoded)));
 

@@ -1,8 +1,9 @@
 import { encodeCommands } from '@slotmesh/resp';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { wordsOf } from '../../../scripts/testing/resp.ts';
 import { PrimaryStream } from '../src/index.ts';
-import { argumentWords, bytes } from './support/bytes.ts';
+import { bytes } from './support/bytes.ts';
 
 const COMMANDS = [
   ['SELECT', '1'],
@@ -33,7 +34,7 @@ describe('PrimaryStream', () => {
           const end = Math.min(STREAM.length, at + sizes[i % sizes.length]);
           stream.push(STREAM.slice(at, end));
           at = end;
-          while (stream.next()) words.push(argumentWords(stream.args));
+          while (stream.next()) words.push(wordsOf(stream.args));
           applied += stream.takeApplied();
           expect(applied).toBe(Math.max(0, ...MAY_STOP.filter((stop) => stop <= at)));
         }

@@ -3,12 +3,12 @@
 
 import { readFile } from 'node:fs/promises';
 import { afterEach, describe, expect, it } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   describeWithRedis,
   type RedisServer,
   runRedisCli,
   startRedis,
-  temporaryDirectory,
 } from '../../../scripts/testing/real-redis.ts';
 import type { ReplicationOptions } from '../src/index.ts';
 import { cli, info, RDB } from './support/real.ts';
@@ -215,9 +215,9 @@ describeWithRedis('beside redis-server', () => {
     }
 
     it('a real replica that was restarted goes on from its file', async () => {
-      const directory = temporaryDirectory('slotmesh-replication-');
+      const directory = testFolder();
       const node = await ours();
-      const first = await startRedis({ dir: directory.path });
+      const first = await startRedis({ dir: directory });
       await cli(first, 'REPLICAOF', '127.0.0.1', String(node.port));
       await untilLinkUp(first, node);
       node.act((n) => n.write(2, 'SET', 'a', '1'));
@@ -226,23 +226,21 @@ describeWithRedis('beside redis-server', () => {
       await first.stop();
       node.act((n) => n.write(2, 'SET', 'b', '2'));
       const args = ['--replicaof', '127.0.0.1', String(node.port)];
-      const again = await startRedis({ dir: directory.path, args });
+      const again = await startRedis({ dir: directory, args });
       servers.push(again);
       await untilSame(node, again);
       expect(await cli(again, '-n', '2', 'MGET', 'a', 'b')).toBe('1\n2');
       expect(node.node.machine.facts(0)).toMatchObject({ fullSyncs: 1, partialSyncs: 1 });
       await again.stop('SIGKILL');
-      await directory.remove();
     });
 
     it('redis-cli takes a snapshot', async () => {
       const node = await ours();
-      const directory = temporaryDirectory('slotmesh-replication-');
-      await cli(node, '--rdb', `${directory.path}/file.rdb`);
-      const file = await readFile(`${directory.path}/file.rdb`);
+      const directory = testFolder();
+      await cli(node, '--rdb', `${directory}/file.rdb`);
+      const file = await readFile(`${directory}/file.rdb`);
       expect(file.toString('latin1')).toMatch(/^REDIS0010.*\xff\0{8}$/s);
       await node.until(() => node.node.machine.facts(0).replicas.length === 0);
-      await directory.remove();
     });
   });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import {
   CommandArguments,
   CommandDecoder,
@@ -242,14 +243,7 @@ describe('a stream that violates the protocol', () => {
   it('throws the same error on every further call', () => {
     const decoder = new CommandDecoder();
     decoder.push(latin1('*x\r\nPING\r\n'));
-    const attempt = () => {
-      try {
-        decoder.next();
-      } catch (error) {
-        return error;
-      }
-      return undefined;
-    };
+    const attempt = () => thrownBy(Error, () => decoder.next());
     const first = attempt();
     expect(first).toBeInstanceOf(ProtocolError);
     expect((first as ProtocolError).code).toBe('INVALID_MULTIBULK_LENGTH');

@@ -3,12 +3,13 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithReference,
   type RedisServer,
   startReference,
+  useServer,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   type CommandLimits,
@@ -153,15 +154,8 @@ const MALFORMED: readonly string[] = [
 ];
 
 describeWithReference('a real server', () => {
-  let server: RedisServer;
-  let locked: RedisServer;
-  beforeAll(async () => {
-    server = await startReference({ args: ['--enable-debug-command', 'yes'] });
-    locked = await startReference({ args: ['--requirepass', 'secret'] });
-  });
-  afterAll(async () => {
-    await Promise.all([server?.stop(), locked?.stop()]);
-  });
+  const server = useServer(() => startReference(['--enable-debug-command', 'yes']));
+  const locked = useServer(() => startReference(['--requirepass', 'secret']));
 
   async function judge(target: RedisServer, pieces: readonly Uint8Array[], limits: CommandLimits) {
     const bytes = latin1(pieces.map(fromLatin1).join(''));

@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { thrownBy } from '../../../scripts/testing/thrown.ts';
 import {
   DEFAULT_REPLY_LIMITS,
   ProtocolError,
@@ -227,13 +228,7 @@ describe('a stream that violates the protocol', () => {
     const decoder = new ReplyDecoder();
     decoder.push(latin1('?'));
     decoder.push(latin1('\r\n:1\r\n'));
-    const attempt = () => {
-      try {
-        return decoder.next();
-      } catch (error) {
-        return error;
-      }
-    };
+    const attempt = () => thrownBy(Error, () => decoder.next());
     const first = attempt();
     expect(first).toBeInstanceOf(ProtocolError);
     expect((first as ProtocolError).code).toBe('UNKNOWN_TYPE');

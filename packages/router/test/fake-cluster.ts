@@ -4,6 +4,7 @@
 import { keySlot } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
 import { CommandDecoder } from '@slotmesh/resp';
+import { wordsOf } from '../../../scripts/testing/resp.ts';
 import {
   type ClusterNode,
   type ClusterView,
@@ -12,7 +13,7 @@ import {
   type RoutedRequest,
   SlotTable,
 } from '../src/index.ts';
-import { bytesOf, textOf } from './support.ts';
+import { bytesOf } from './support.ts';
 
 export const NODE_COUNT = 3;
 const HOST = 'h';
@@ -165,10 +166,7 @@ export class FakeCluster {
     const decoder = new CommandDecoder();
     decoder.push(request.bytes.subarray(request.start, request.end));
     decoder.next();
-    const { buffer, starts, ends, count } = decoder;
-    const [name, ...args] = Array.from({ length: count }, (_, i) =>
-      textOf(buffer, starts[i], ends[i]),
-    );
+    const [name, ...args] = wordsOf(decoder);
     const keys = name === 'MGET' ? args : args.slice(0, name === 'SMOVE' ? 2 : 1);
     return this.#refusal(node, isAsking, keys) ?? this.#run(name, keys, args[keys.length]);
   }

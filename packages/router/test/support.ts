@@ -1,38 +1,17 @@
 // What the tests of this package share.
 
-import {
-  type Arguments,
-  type CommandArgument,
-  CommandArguments,
-  CommandDecoder,
-  encodeCommand,
-  type Reply,
-  ReplyDecoder,
-} from '@slotmesh/resp';
+import { type Arguments, type CommandArgument, encodeCommand, type Reply } from '@slotmesh/resp';
+import { bytesOf, textOf } from '../../../scripts/testing/bytes.ts';
 import { askRaw } from '../../../scripts/testing/clients/raw-client.ts';
+import { argumentsOf, repliesIn } from '../../../scripts/testing/resp.ts';
+
+export { bytesOf, textOf };
 
 /** The arguments of a command as a server decodes them. */
-export function decoded(...args: readonly CommandArgument[]): Arguments {
-  const decoder = new CommandDecoder();
-  const command = new CommandArguments();
-  decoder.push(encodeCommand(args));
-  decoder.next();
-  decoder.moveTo(command);
-  return command;
-}
-
-export const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'latin1'));
-
-/** One byte per character, so that it can be compared and printed. */
-export const textOf = (bytes: Uint8Array, start = 0, end: number = bytes.length): string =>
-  Buffer.from(bytes.subarray(start, end)).toString('latin1');
+export const decoded = (...args: readonly CommandArgument[]): Arguments => argumentsOf(args);
 
 /** The value of a complete reply. */
-export function valueIn(reply: string): Reply {
-  const decoder = new ReplyDecoder();
-  decoder.push(bytesOf(reply));
-  return decoder.next() as Reply;
-}
+export const valueIn = (reply: string): Reply => repliesIn(bytesOf(reply))[0];
 
 /** Sends a command. Returns its reply as text. */
 export async function ask(port: number, ...args: readonly string[]): Promise<string> {

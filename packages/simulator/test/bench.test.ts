@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { afterEach, beforeEach, expect, it, type MockInstance, vi } from 'vitest';
+import { expect, it } from 'vitest';
+import { quickOutput } from '../../../scripts/testing/quick-output.ts';
 import { run as runScale } from '../bench/scale.bench.ts';
 import {
   formatFigures,
@@ -11,24 +12,12 @@ import {
 import { scalePlot } from '../bench/scale-plot.ts';
 import { run as runSpeed } from '../bench/speed.bench.ts';
 
-let print: MockInstance;
-beforeEach(() => {
-  print = vi.spyOn(console, 'log').mockImplementation(() => {});
-});
-afterEach(() => {
-  print.mockRestore();
-});
-
 it('the bench of the engine runs', async () => {
-  await runSpeed({ quick: true });
-  expect(print).toHaveBeenCalled();
+  expect(await quickOutput(runSpeed)).not.toBe('');
 });
 
 it('the bench of growth runs, and its cluster goes through all phases', async () => {
-  await runScale({ quick: true });
-  expect(print.mock.calls.flat().join('\n')).toMatch(
-    /forming.*\n.*resting.*\n.*losing.*\n.*returning/,
-  );
+  expect(await quickOutput(runScale)).toMatch(/forming.*\n.*resting.*\n.*losing.*\n.*returning/);
 });
 
 /** Twice as many nodes, twice as long, four times the messages. */

@@ -5,8 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { decode } from '@msgpack/msgpack';
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { expect, it, vi } from 'vitest';
+import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import {
   ClusterWorld,
   NodeClock,
@@ -56,17 +56,16 @@ it('replays a trace, and finds where another run differs', () => {
 });
 
 it('writes and replays a trace on the command line', () => {
-  const directory = temporaryDirectory();
-  onTestFinished(directory.remove);
+  const directory = testFolder();
   const program = fileURLToPath(new URL('../bin/slotmesh-simulator', import.meta.url));
-  const env = { ...process.env, INIT_CWD: directory.path };
+  const env = { ...process.env, INIT_CWD: directory };
   const run = (line: string) =>
     spawnSync(process.execPath, [program, ...line.split(' ')], { env, encoding: 'utf8' });
   expect(
     run('--seed 1 --nodes 1 --node-timeout 100 --faulty-ms 0 --quiet --trace run').status,
   ).toBe(0);
   expect(run('--replay run --brief').stdout).toMatch(/~ phase.*as recorded/s);
-  writeFileSync(`${directory.path}/wrong`, traceOf(1, 2));
+  writeFileSync(`${directory}/wrong`, traceOf(1, 2));
   expect(run('--replay wrong --quiet')).toMatchObject({
     status: 1,
     stdout: expect.stringContaining('ANOTHER RUN'),

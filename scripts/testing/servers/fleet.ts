@@ -9,7 +9,7 @@ import { type ServerKind, ServerProcess } from './server-process.ts';
 
 const PATIENTLY: WaitOptions = { timeoutMs: 60_000 };
 
-/** Use it with `afterAll(() => fleet.dispose())`. */
+/** Tests get one from `useFleet`. */
 export class Fleet {
   readonly servers: ServerProcess[] = [];
 

@@ -18,7 +18,7 @@ const DIRECTIVES = [
   ...['--repl-diskless-sync-delay', '0'],
 ];
 
-/** Use it with `afterAll(() => servers.dispose())`, or `afterEach`. */
+/** Tests get them from `usePlainServers`. */
 export class PlainServers {
   readonly #fleet = new Fleet();
 

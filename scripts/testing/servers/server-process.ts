@@ -287,3 +287,10 @@ export class ServerProcess {
     return readFileSync(this.nodesConfPath);
   }
 }
+
+/** A title, a primary and its replica. */
+export const REPLICA_PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
+  ['ours of a real primary', redisServer, ours],
+  ['a real one of ours', ours, redisServer],
+  ['ours of ours', ours, ours],
+];

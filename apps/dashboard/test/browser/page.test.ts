@@ -1,7 +1,8 @@
 // The page against an invented cluster, which stays in any state for as long as a test needs.
 
 import type { BrowserContextOptions } from 'playwright-core';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { addressOf, idOf, MockCluster } from './support/mock-cluster.ts';
 import { startMockServer } from './support/mock-server.ts';
 import { describeInChromium } from './support/suite.ts';
@@ -21,8 +22,7 @@ describeInChromium('the page', (open) => {
   async function start(options: BrowserContextOptions = {}, shardCount = 3) {
     const cluster = new MockCluster(shardCount);
     for (let second = 0; second < 10; second++) cluster.tick();
-    const server = await startMockServer(cluster);
-    onTestFinished(() => server.stop());
+    const server = forTest(await startMockServer(cluster));
     const { page } = await open(server.url, options);
     await page.getByRole('heading', { name: 'is in order' }).waitFor();
     return { cluster, server, page };

@@ -1,6 +1,7 @@
 // Every row runs once, so that none can rot. The figures mean nothing here.
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { quickOutput } from '../../../../scripts/testing/quick-output.ts';
 import { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
@@ -17,8 +18,7 @@ describeWithNewerServers('the benchmark of all commands', () => {
   });
 
   it('refuses to measure an error or a missing key', async () => {
-    const server = await ServerProcess.start(VALKEY_9, ['--cluster-enabled', 'no']);
-    onTestFinished(() => server.dispose());
+    const server = forTest(await ServerProcess.start(VALKEY_9, ['--cluster-enabled', 'no']));
     const measure = (row: string) => measureRow(row, [server, server], true);
     await expect(measure('SET $k v => LPOP $k; PING')).rejects.toThrow('WRONGTYPE');
     await expect(measure('GET missing')).rejects.toThrow('replies null');

@@ -1,22 +1,21 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { quoteArgument } from '@slotmesh/conf-file';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { rewriteConfigFile } from '../../../../packages/server/src/config/rewrite.ts';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/config-file.ts';
 
-const directory = temporaryDirectory('slotmesh loadmodule-');
-afterAll(() => directory.remove());
+const directory = useFolder('slotmesh loadmodule-');
 
 const extension = (name) =>
   `({ apiVersion: 1, name: ${name}, commands: [{ name: 'own.ping', args: {}, run: () => 1 }] })`;
 
 function load(file, source, text) {
-  writeFileSync(join(directory.path, file), source);
+  writeFileSync(join(directory, file), source);
   const config = new Config();
-  loadConfigText(config, `dir ${quoteArgument(directory.path)}\n${text}`);
+  loadConfigText(config, `dir ${quoteArgument(directory)}\n${text}`);
   return config;
 }
 

@@ -5,29 +5,25 @@ import { existsSync, readdirSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { asPairs, type TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { asPairs } from '../../../../scripts/testing/clients/test-client.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { freePort } from '../../../../scripts/testing/ports.ts';
-import { NodeProcess, type StartOptions } from '../support/node-process.ts';
+import type { NodeProcess, StartOptions } from '../support/node-process.ts';
+import { start as startNode } from '../support/test-nodes.ts';
 
 /** Node.js needs many descriptors at once while it loads its modules. */
 const LIMIT = 384;
 const launcher = ['prlimit', `--nofile=${LIMIT}:${LIMIT}`];
 const canLimit = existsSync('/proc/self/fd') && spawnSync('prlimit', ['--version']).status === 0;
 
-const started: NodeProcess[] = [];
 const sockets: Socket[] = [];
-const clients: TestClient[] = [];
-afterEach(async () => {
+afterEach(() => {
   for (const socket of sockets.splice(0)) socket.destroy();
-  for (const client of clients.splice(0)) client.close();
-  for (const node of started.splice(0)) await node.discard();
 });
 
-async function start(args: string[] = [], options: StartOptions = {}): Promise<NodeProcess> {
-  const node = await NodeProcess.start(args, { launcher, ...options });
-  started.push(node);
-  return node;
+function start(args: string[] = [], options: StartOptions = {}): Promise<NodeProcess> {
+  return startNode(args, { launcher, ...options });
 }
 
 /** Opens idle connections, and waits until the node has taken or refused each of them. */
@@ -48,8 +44,7 @@ function descriptors(node: NodeProcess): number {
 describeIfInstalled('prlimit', canLimit, 'with few file descriptors', () => {
   it('lowers maxclients as redis-server does, and refuses to raise it again', async () => {
     const node = await start([], { cluster: false });
-    const client = await node.client();
-    clients.push(client);
+    const client = forTest(await node.client());
     const possible = String(LIMIT - 32);
     expect(asPairs(await client.call('config', 'get', 'maxclients')).get('maxclients')).toBe(
       possible,
@@ -68,8 +63,7 @@ describeIfInstalled('prlimit', canLimit, 'with few file descriptors', () => {
 
   it('keeps descriptors for the HTTP port, and opens it only if they are free', async () => {
     const node = await start([], { cluster: false });
-    const client = await node.client();
-    clients.push(client);
+    const client = forTest(await node.client());
     const port = await freePort();
     const open = ['config', 'set', 'slotmesh-http-port', `${port}`];
     const possible = `${LIMIT - 32 - 33}`;
@@ -89,8 +83,7 @@ describeIfInstalled('prlimit', canLimit, 'with few file descriptors', () => {
     'serves and saves while strangers hold connections at %s',
     async (_, offset, args) => {
       const node = await start([...args]);
-      const client = await node.client();
-      clients.push(client);
+      const client = forTest(await node.client());
       if (args.length > 0 && args[0] === '--requirepass') await client.text('auth', 'secret');
       await flood(node.port + offset, 2 * LIMIT);
       expect(descriptors(node)).toBeLessThan(LIMIT - 4);

@@ -1,6 +1,6 @@
 import { type FileSystem, replaceFile } from '@slotmesh/io';
 import { expect, it } from 'vitest';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { queued, throughQueue, UNSYNCED_BYTES_MAX } from '../../src/host/disk-queue.ts';
 import { NodeFiles } from '../../src/host/files.ts';
 
@@ -27,7 +27,7 @@ it('a large file is flushed while it is written', async () => {
 });
 
 it('an urgent file is saved while the other files wait for a hanging disk', async () => {
-  const directory = temporaryDirectory();
+  const directory = testFolder();
   const files = new NodeFiles();
   const saved: string[] = [];
   const save = (name: string, isUrgent: boolean) =>
@@ -36,10 +36,9 @@ it('an urgent file is saved while the other files wait for a hanging disk', asyn
         saved.push(failure === null ? name : 'failed');
         resolve();
       };
-      files.replace(`${directory.path}/${name}`, new Uint8Array(1), done, { isUrgent });
+      files.replace(`${directory}/${name}`, new Uint8Array(1), done, { isUrgent });
     });
   const hanging = queued(() => save('nodes.conf', true).then(() => save('nodes.conf', true)));
   await Promise.all([hanging, save('manifest', false)]);
   expect(saved).toEqual(['nodes.conf', 'nodes.conf', 'manifest']);
-  await directory.remove();
 });

@@ -5,35 +5,24 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Clients } from '../../../../packages/server/src/clients/clients.ts';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
-import {
-  freePort,
-  type TemporaryDirectory,
-  temporaryDirectory,
-} from '../../../../scripts/testing/ports.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../../scripts/testing/ports.ts';
 import { describeWithPromtool, promtoolFindings } from '../../../../scripts/testing/promtool.ts';
 import { NodeFiles } from '../../src/host/files.ts';
-import { Config, loadConfigText, Node, type NodeOptions } from '../../src/index.ts';
+import type { NodeOptions } from '../../src/index.ts';
 import { NodeProcess } from '../support/node-process.ts';
+import { startInProcess } from '../support/test-nodes.ts';
 
-const nodes: Node[] = [];
-let directory: TemporaryDirectory;
+let directory: string;
 let httpPort: number;
 beforeEach(async () => {
-  directory = temporaryDirectory();
+  directory = testFolder();
   httpPort = await freePort();
 });
-afterEach(async () => {
-  vi.restoreAllMocks();
-  for (const node of nodes.splice(0)) await node.kill();
-  await directory.remove();
-});
+afterEach(() => vi.restoreAllMocks());
 
 async function start(lines = '', options: Partial<NodeOptions> = {}) {
-  const config = new Config();
-  const place = `bind 127.0.0.1\nport ${await freePort()}\nslotmesh-http-port ${httpPort}`;
-  loadConfigText(config, `${place}\ndir ${directory.path}\nsave ""\n${lines}`);
-  const node = await Node.start({ config, writeLog: () => undefined, ...options });
-  nodes.push(node);
+  const node = await startInProcess(directory, [`slotmesh-http-port ${httpPort}`, lines], options);
   return { node, client: await TestClient.open(node.port) };
 }
 
@@ -102,7 +91,7 @@ it('does not start if the port is taken, and leaves the other node its port', as
 });
 
 it('follows CONFIG SET, and CONFIG REWRITE keeps it', async () => {
-  const configFile = join(directory.path, 'redis.conf');
+  const configFile = join(directory, 'redis.conf');
   writeFileSync(configFile, '');
   const { node, client } = await start('slotmesh-http-port 0', { configFile });
   const set = (...args: unknown[]) => client.text('CONFIG', 'SET', ...args.map(String));
@@ -159,14 +148,14 @@ it('is not ready during a slow script', async () => {
 });
 
 it('the program loads node:http only when the port is used', async () => {
-  const report = join(directory.path, 'report.cjs');
+  const report = join(directory, 'report.cjs');
   const isLoaded = "process.moduleLoadList.includes('NativeModule http')";
   writeFileSync(report, `process.on('exit', () => console.log('http:', ${isLoaded}))`);
   for (const isUsed of [false, true]) {
     const args = isUsed ? ['--slotmesh-http-port', `${httpPort}`] : [];
     const program = await NodeProcess.start(args, {
       nodeArgs: ['-r', report],
-      dir: directory.path,
+      dir: directory,
     });
     const answer = await get('/ready');
     const { stdout } = await program.end();

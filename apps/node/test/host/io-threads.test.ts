@@ -6,22 +6,17 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { encodeCommand } from '@slotmesh/resp';
-import { afterEach, expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
-import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
-import { Config, loadConfigText, Node } from '../../src/index.ts';
+import { forTest, testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../../scripts/testing/ports.ts';
 import { NodeProcess } from '../support/node-process.ts';
-
-const cleanUps = [];
-afterEach(async () => {
-  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
-});
+import { startInProcess } from '../support/test-nodes.ts';
 
 async function connect(target) {
-  const client = await TestClient.open(target);
-  cleanUps.push(() => client.close());
+  const client = forTest(await TestClient.open(target));
   expect(await client.text('PING')).toBe('PONG');
   return client;
 }
@@ -31,20 +26,14 @@ async function startNode(directives) {
   const [workers, log] = [[], []];
   const onWorker = (worker) => workers.push(worker);
   process.on('worker', onWorker);
-  const directory = temporaryDirectory();
-  cleanUps.push(directory.remove, () => process.off('worker', onWorker));
-  const config = new Config();
-  const lines = ['bind 127.0.0.1', `port ${await freePort()}`, `dir ${directory.path}`, 'save ""'];
-  loadConfigText(config, [...lines, ...directives].join('\n'));
-  const node = await Node.start({ config, writeLog: (line) => log.push(line) });
-  cleanUps.push(() => node.kill());
+  const directory = testFolder();
+  onTestFinished(() => void process.off('worker', onWorker));
+  const node = await startInProcess(directory, directives, { writeLog: (line) => log.push(line) });
   return { node, workers, log };
 }
 
 async function startProcess(args) {
-  const node = await NodeProcess.start(['--save', '', ...args], { cluster: false });
-  cleanUps.push(() => node.discard());
-  return node;
+  return forTest(await NodeProcess.start(['--save', '', ...args], { cluster: false }));
 }
 
 test('values larger than the rings pass in both directions, beside a client that reads nothing', async () => {
@@ -114,7 +103,8 @@ test('INFO counts the reads and writes of the threads, until CONFIG RESETSTAT', 
 
 test('the threads do TLS, with the user of the certificate and reloaded files', async () => {
   const [certificates, others] = [testCertificates(), testCertificates()];
-  cleanUps.push(certificates.remove, others.remove);
+  onTestFinished(certificates.remove);
+  onTestFinished(others.remove);
   const filesOf = ({ files }) => [
     ['tls-cert-file', files.serverCert],
     ['tls-key-file', files.serverKey],
@@ -144,9 +134,8 @@ test.each([
 ])(
   'after kill -9 the replica has every write that was acknowledged to clients %s',
   async (_, isUnix) => {
-    const directory = temporaryDirectory();
-    cleanUps.push(directory.remove);
-    const [path, secret] = [join(directory.path, 'socket'), join(directory.path, 'secret')];
+    const directory = testFolder();
+    const [path, secret] = [join(directory, 'socket'), join(directory, 'secret')];
     writeFileSync(secret, randomBytes(32).toString('hex'));
     const common = ['--slotmesh-secret-file', secret, '--repl-diskless-sync-delay', '0'];
     const primary = await startProcess([...common, '--io-threads', '4', '--unixsocket', path]);

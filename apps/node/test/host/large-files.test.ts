@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { expect, it, vi } from 'vitest';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { NodeFileReader } from '../../src/host/file-reader.ts';
 import { batchesOf } from '../../src/host/write-batches.ts';
 
@@ -61,9 +61,8 @@ it('asks for no more pieces after a write has failed', async () => {
 });
 
 it('reads a file in order, each piece in a later turn', async () => {
-  const directory = temporaryDirectory('slotmesh-reader-');
-  onTestFinished(() => directory.remove());
-  const path = join(directory.path, 'file');
+  const directory = testFolder();
+  const path = join(directory, 'file');
   const content = randomBytes(2 * MIB + 7);
   writeFileSync(path, content);
   const reader = new NodeFileReader(path);

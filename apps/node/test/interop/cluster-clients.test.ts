@@ -2,28 +2,22 @@
 // nothing reaches their error handlers.
 
 import { keyForSlot, keySlot } from '@slotmesh/crc16-slots';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import {
   type ClusterClient,
   clientLibraries,
 } from '../../../../scripts/testing/clients/cluster-clients.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, formCluster } from '../../../../scripts/testing/servers/fleet.ts';
-import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
+import { ours } from '../../../../scripts/testing/servers/server-process.ts';
+import { useCluster } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const everyByte = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
 /** One key in each of 48 slots spread over all nodes. */
 const spreadKeys = Array.from({ length: 48 }, (_, i) => keyForSlot(Math.floor((i * 16384) / 48)));
 
 describeWithRedis('a cluster of our nodes, used through', () => {
-  const fleet = new Fleet();
-  let servers: ServerProcess[];
-  beforeAll(async () => {
-    servers = await fleet.start([ours, ours, ours]);
-    await formCluster(servers);
-  });
-  afterAll(() => fleet.dispose());
+  const servers = useCluster([ours, ours, ours]);
 
   for (const library of clientLibraries) {
     describe(library.name, () => {

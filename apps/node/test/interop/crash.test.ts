@@ -5,11 +5,12 @@ import { readdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Random, seededRandom } from '@slotmesh/machine';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import {
   ConnectionLostError,
   RespConnection,
 } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
   type ClusterNode,
@@ -20,11 +21,11 @@ import {
 import {
   createByRedisCli,
   Fleet,
-  formCluster,
   introduce,
   untilAgreed,
 } from '../../../../scripts/testing/servers/fleet.ts';
 import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
+import { useCluster, useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 /** The moments of the kills differ from run to run; a failure names the seed, which repeats the delays. */
 const seed = Number(process.env.SLOTMESH_CRASH_SEED ?? Date.now() % 1_000_000);
@@ -32,14 +33,13 @@ const random: Random = seededRandom(seed);
 const title = (text: string): string => `${text} (seed ${seed})`;
 
 describeWithRedis(title('a node that is killed while an operator works on it'), () => {
-  const fleet = new Fleet();
+  const fleet = useFleet();
   let victim: ServerProcess;
   let peer: ServerProcess;
   beforeAll(async () => {
     [victim, peer] = await fleet.start([ours, ours]);
     await introduce([victim, peer]);
   });
-  afterAll(() => fleet.dispose());
 
   it('keeps what it has acknowledged, twelve times', async () => {
     const { id } = await myself(victim);
@@ -78,12 +78,11 @@ describeWithRedis(title('a node that is killed while an operator works on it'), 
 });
 
 describeWithRedis('a node that is killed as soon as somebody sees a change', () => {
-  const fleet = new Fleet();
+  const fleet = useFleet();
   let victim: ServerProcess;
   beforeAll(async () => {
     [victim] = await fleet.start([ours]);
   });
-  afterAll(() => fleet.dispose());
 
   it('keeps the change, though whoever ordered it was not answered yet', async () => {
     for (let slot = 0; slot < 20; slot += 2) {
@@ -106,59 +105,49 @@ describeWithRedis('a node that is killed as soon as somebody sees a change', () 
 
 describeWithRedis(title('a node that is killed while redis-cli creates the cluster'), () => {
   it.each([1, 2, 3])('keeps what it has shown, and the cluster can be completed (%i)', async () => {
-    const fleet = new Fleet();
-    try {
-      const servers = await fleet.start([ours, ours, ours]);
-      const shares = ['0-5460', '5461-10922', '10923-16383'];
-      const index = random.below(3);
-      const victim = servers[index];
-      let shown: ClusterNode[] = await clusterNodes(victim);
-      let watching = true;
-      const watched = (async () => {
-        while (watching) shown = await clusterNodes(victim);
-      })().catch(() => {});
+    const fleet = forTest(new Fleet());
+    const servers = await fleet.start([ours, ours, ours]);
+    const shares = ['0-5460', '5461-10922', '10923-16383'];
+    const index = random.below(3);
+    const victim = servers[index];
+    let shown: ClusterNode[] = await clusterNodes(victim);
+    let watching = true;
+    const watched = (async () => {
+      while (watching) shown = await clusterNodes(victim);
+    })().catch(() => {});
 
-      // redis-cli may wait for ever for a cluster that does not come together.
-      const created = createByRedisCli(servers, { timeoutMs: 4000 });
-      await delay(random.below(1500));
-      await victim.kill('SIGKILL');
-      watching = false;
-      await watched;
-      await victim.start();
+    // redis-cli may wait for ever for a cluster that does not come together.
+    const created = createByRedisCli(servers, { timeoutMs: 4000 });
+    await delay(random.below(1500));
+    await victim.kill('SIGKILL');
+    watching = false;
+    await watched;
+    await victim.start();
 
-      const before = shown.find(({ flags }) => flags.includes('myself'))!;
-      const after = await clusterNodes(victim);
-      const self = after.find(({ flags }) => flags.includes('myself'))!;
-      expect(self.id).toBe(before.id);
-      expect(before.slots === '' ? ['', shares[index]] : [before.slots]).toContain(self.slots);
-      expect(self.configEpoch).toBeGreaterThanOrEqual(before.configEpoch);
-      const met = shown.filter(({ flags }) => !flags.includes('handshake'));
-      expect(after.map((node) => node.id)).toEqual(
-        expect.arrayContaining(met.map((node) => node.id)),
-      );
+    const before = shown.find(({ flags }) => flags.includes('myself'))!;
+    const after = await clusterNodes(victim);
+    const self = after.find(({ flags }) => flags.includes('myself'))!;
+    expect(self.id).toBe(before.id);
+    expect(before.slots === '' ? ['', shares[index]] : [before.slots]).toContain(self.slots);
+    expect(self.configEpoch).toBeGreaterThanOrEqual(before.configEpoch);
+    const met = shown.filter(({ flags }) => !flags.includes('handshake'));
+    expect(after.map((node) => node.id)).toEqual(
+      expect.arrayContaining(met.map((node) => node.id)),
+    );
 
-      await created;
-      await introduce(servers);
-      for (const [i, server] of servers.entries()) {
-        if ((await myself(server)).slots !== '') continue;
-        await server.call('CLUSTER', 'ADDSLOTSRANGE', ...shares[i].split('-'));
-      }
-      const nodes = await untilAgreed(servers);
-      expect(nodes.find(({ port }) => port === victim.port)?.id).toBe(before.id);
-    } finally {
-      await fleet.dispose();
+    await created;
+    await introduce(servers);
+    for (const [i, server] of servers.entries()) {
+      if ((await myself(server)).slots !== '') continue;
+      await server.call('CLUSTER', 'ADDSLOTSRANGE', ...shares[i].split('-'));
     }
+    const nodes = await untilAgreed(servers);
+    expect(nodes.find(({ port }) => port === victim.port)?.id).toBe(before.id);
   });
 });
 
 describeWithRedis(title('members of a cluster that are killed and started again'), () => {
-  const fleet = new Fleet();
-  let servers: ServerProcess[];
-  beforeAll(async () => {
-    servers = await fleet.start([ours, ours, ours]);
-    await formCluster(servers);
-  });
-  afterAll(() => fleet.dispose());
+  const servers = useCluster([ours, ours, ours]);
 
   it('come back with their ids, slots and epochs, all at once too', async () => {
     const lasting = (nodes: readonly ClusterNode[]): unknown[] =>

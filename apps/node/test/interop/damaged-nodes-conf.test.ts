@@ -2,17 +2,18 @@
 // slots and epochs is how clusters lose data. (What exactly counts as damage is told in the nodes-conf package's tests.)
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, formCluster, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import { formCluster, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
 import {
   redisServer,
   type ServerProcess,
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 describeWithRedis('a damaged nodes.conf', () => {
-  const fleet = new Fleet();
+  const fleet = useFleet();
   let servers: ServerProcess[];
   let victim: ServerProcess;
   let intact: Buffer;
@@ -23,7 +24,6 @@ describeWithRedis('a damaged nodes.conf', () => {
     await victim.kill('SIGTERM');
     intact = victim.readNodesConf();
   });
-  afterAll(() => fleet.dispose());
 
   /** Starts the node on these bytes and expects it to end by itself, complaining of the file. */
   async function expectRefused(damaged: Buffer): Promise<void> {

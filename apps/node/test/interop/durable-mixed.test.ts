@@ -1,11 +1,10 @@
 // One shard of ours has durable writes. The other primaries run Redis 8 or Valkey 9: they vote, and notice nothing.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import {
-  Fleet,
   follow,
   formClusterByHand,
   joinAll,
@@ -15,6 +14,7 @@ import {
   type ServerProcess,
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const KEY = keyForSlot(0);
 const PATIENTLY = { timeoutMs: 120_000 };
@@ -26,8 +26,7 @@ const DIRECTIVES = [
 const status = (server: ServerProcess) => server.text('INFO', 'slotmesh');
 
 describeWithNewerServers('durable writes beside', (theirs) => {
-  const fleet = new Fleet();
-  afterAll(() => fleet.dispose());
+  const fleet = useFleet();
 
   it('they elect a member, which has every acknowledged write', async () => {
     const kinds = [slotmeshNode, theirs, theirs, slotmeshNode, slotmeshNode];

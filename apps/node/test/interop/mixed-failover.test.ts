@@ -1,12 +1,12 @@
 // Elections in clusters of both kinds: real voters elect our replica, ours elect a real one, and a handover is asked of a
 // real primary.
 
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { clusterNodes, myself, nodeOn } from '../../../../scripts/testing/servers/cluster-view.ts';
 import {
-  Fleet,
+  type Fleet,
   follow,
   formCluster,
   joinAll,
@@ -19,6 +19,7 @@ import {
   type ServerKind,
   type ServerProcess,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 interface Cast {
   readonly primary: ServerKind;
@@ -56,8 +57,7 @@ async function untilElected({ replica, voters }: Stage, slots: string): Promise<
 }
 
 describeWithRedis('an election in a cluster of both kinds', () => {
-  const fleet = new Fleet();
-  afterAll(() => fleet.dispose());
+  const fleet = useFleet();
 
   const casts: readonly (readonly [string, Cast])[] = [
     [

@@ -1,20 +1,16 @@
 // What Valkey has added to the cluster, in mixed clusters: addresses for clients, zones, CLUSTERSCAN, SHUTDOWN FAILOVER, and replicas
 // that are detached.
 
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import {
   describeWithNewerServers,
   REDIS_8,
   VALKEY_9,
 } from '../../../../scripts/testing/newer-servers.ts';
-import {
-  Fleet,
-  follow,
-  formClusterByHand,
-  introduce,
-} from '../../../../scripts/testing/servers/fleet.ts';
+import { follow, formClusterByHand, introduce } from '../../../../scripts/testing/servers/fleet.ts';
 import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 /** No node is suspected during a test, so only an order can cause a failover. */
 const ARGS = ['--cluster-node-timeout', '600000', '--repl-diskless-sync-delay', '0'];
@@ -29,8 +25,7 @@ async function announce(server: ServerProcess, i: number): Promise<void> {
 describeWithNewerServers(
   'a cluster of ours and',
   (valkey) => {
-    const fleet = new Fleet();
-    afterAll(() => fleet.dispose());
+    const fleet = useFleet();
 
     it('is scanned with one cursor, and shows the same addresses and zones on both nodes', async () => {
       const servers = await fleet.start([ours, valkey], ARGS);
@@ -101,8 +96,7 @@ describeWithNewerServers(
 describeWithNewerServers(
   'a cluster of ours and',
   (redis) => {
-    const fleet = new Fleet();
-    afterAll(() => fleet.dispose());
+    const fleet = useFleet();
 
     it('keeps working while ours announces what only Valkey knows', async () => {
       const [our, their] = await fleet.start([ours, redis], ARGS);

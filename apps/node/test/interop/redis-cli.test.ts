@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import {
   cluster,
   withoutColours,
@@ -23,14 +23,15 @@ import {
   clusterNodes,
   fields,
 } from '../../../../scripts/testing/servers/cluster-view.ts';
-import { createByRedisCli, Fleet, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import { createByRedisCli, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
 import { ours, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const NODES_AGREE = '[OK] All nodes agree about slots configuration.';
 const SLOTS_COVERED = '[OK] All 16384 slots covered.';
 
 describeWithRedis('redis-cli makes and keeps a cluster of three', () => {
-  const fleet = new Fleet();
+  const fleet = useFleet();
   let servers: ServerProcess[];
   let seed: string;
 
@@ -41,7 +42,6 @@ describeWithRedis('redis-cli makes and keeps a cluster of three', () => {
     expect(created).toContain(NODES_AGREE);
     expect(created).toContain(SLOTS_COVERED);
   });
-  afterAll(() => fleet.dispose());
 
   it('create gave each node its share, an epoch of its own, and the same picture', async () => {
     const nodes = await untilAgreed(servers);
@@ -165,8 +165,7 @@ async function commandsServed(server: ServerProcess): Promise<number> {
 }
 
 describeWithRedis('redis-cli makes a cluster of ten', () => {
-  const fleet = new Fleet();
-  afterAll(() => fleet.dispose());
+  const fleet = useFleet();
 
   it('all ten agree, and check is content', async () => {
     const servers = await fleet.start(Array.from({ length: 10 }, () => ours));
@@ -184,14 +183,13 @@ describeWithRedis('redis-cli makes a cluster of ten', () => {
 });
 
 describeWithReference('redis-cli as a shell', () => {
-  const fleet = new Fleet();
+  const fleet = useFleet();
   let server: ServerProcess;
   let real: ServerProcess;
   beforeAll(async () => {
     [server, real] = await fleet.start([ours, VALKEY_9]);
     for (const one of [server, real]) await one.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16383);
   });
-  afterAll(() => fleet.dispose());
 
   /** How often the server was asked for its commands' documentation. */
   async function docsAsked(): Promise<number> {

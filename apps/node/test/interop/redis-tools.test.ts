@@ -2,23 +2,23 @@
 
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { fill, LARGE, SMALL } from '../../../../packages/rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
 import { withoutColours } from '../../../../scripts/testing/clients/redis-cli.ts';
 import { describeWithRedis, runRedisCli, runTool } from '../../../../scripts/testing/real-redis.ts';
 import { fields } from '../../../../scripts/testing/servers/cluster-view.ts';
-import { PlainServers } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   ours,
   redisServer,
   type ServerProcess,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const READS_OF_HOT_KEY = 5000;
 
 describeWithRedis('the tools of Redis', () => {
-  const servers = new PlainServers();
+  const servers = usePlainServers();
   let mine: ServerProcess;
   let real: ServerProcess;
 
@@ -35,7 +35,6 @@ describeWithRedis('the tools of Redis', () => {
     };
     [mine, real] = await Promise.all([ours, redisServer].map(start));
   });
-  afterAll(() => servers.dispose());
 
   async function linesOf(server: ServerProcess, ...args: string[]): Promise<string[]> {
     const { code, stdout, stderr } = await runRedisCli(['-p', String(server.port), ...args]);

@@ -1,22 +1,17 @@
 // A replica of ours in each shard of a cluster of Redis 8 or Valkey 9, while these move a slot by their atomic migrations.
 
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
-import {
-  Fleet,
-  follow,
-  formClusterByHand,
-  introduce,
-} from '../../../../scripts/testing/servers/fleet.ts';
+import { follow, formClusterByHand, introduce } from '../../../../scripts/testing/servers/fleet.ts';
 import { ours, PATIENT } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 /** The slot of `{b}`, which the first server owns. */
 const SLOT = 3300;
 
 describeWithNewerServers('replicas of ours', (theirs) => {
-  const fleet = new Fleet();
-  afterAll(() => fleet.dispose());
+  const fleet = useFleet();
 
   it('follow an atomic migration without a stall', async () => {
     const args = [...PATIENT, '--repl-diskless-sync-delay', '0'];

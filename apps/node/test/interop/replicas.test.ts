@@ -12,16 +12,16 @@ import {
 } from '../../../../scripts/testing/clients/redis-cli.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
+import { untilAgreed } from '../../../../scripts/testing/servers/fleet.ts';
 import { ReplicaCluster } from '../../../../scripts/testing/servers/replica-cluster.ts';
 import { replicationState } from '../../../../scripts/testing/servers/replication-state.ts';
 import { ours } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 import { Load } from '../support/replicas/load/load.ts';
 import { readBack } from '../support/replicas/oracle/read-back.ts';
 
 describeWithRedis('redis-cli --cluster create with replicas', () => {
-  const fleet = new Fleet();
-  afterEach(() => fleet.dispose());
+  const fleet = useFleet(afterEach);
 
   it('makes three primaries with a replica each, and check finds nothing wrong', async () => {
     const servers = await fleet.start([ours, ours, ours, ours, ours, ours]);

@@ -4,18 +4,14 @@ import { afterEach, expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import {
-  Fleet,
-  follow,
-  formClusterByHand,
-  introduce,
-} from '../../../../scripts/testing/servers/fleet.ts';
+import { follow, formClusterByHand, introduce } from '../../../../scripts/testing/servers/fleet.ts';
 import {
   ours,
   PATIENT,
   redisServer,
   type ServerKind,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const LOGIN = ['--masteruser', 'node', '--masterauth', 'pw'];
 const RIGHTS = [
@@ -24,8 +20,7 @@ const RIGHTS = [
 ] as const;
 
 function behindReusedAddress(theirs: ServerKind): void {
-  const fleet = new Fleet();
-  afterEach(() => fleet.dispose());
+  const fleet = useFleet(afterEach);
 
   it.each(RIGHTS)('a replica with %s follows only its primary', async (_, rights, complaint) => {
     const user = ['--user', 'node', 'on', '>pw', ...rights];

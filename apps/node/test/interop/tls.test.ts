@@ -9,14 +9,14 @@ import { connect } from 'node:tls';
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { Cluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { runRedisCli } from '../../../../scripts/testing/redis-server.ts';
 import { fields } from '../../../../scripts/testing/servers/cluster-view.ts';
 import {
-  Fleet,
   follow,
   formClusterByHand,
   introduce,
@@ -30,13 +30,12 @@ import {
   TLS_LINKS,
   type TlsServerProcess,
 } from '../../../../scripts/testing/servers/tls.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const host = '127.0.0.1';
 const certificates = testCertificates();
 const { ca } = certificates.client;
 const KEYS = [keyForSlot(0, 'app:'), keyForSlot(16_383, 'app:')];
-const cleanups = [];
-afterEach(() => Promise.all(cleanups.splice(0).map((cleanup) => cleanup())));
 afterAll(() => certificates.remove());
 
 function clientOf({ tlsPort }, tls = certificates.client) {
@@ -47,18 +46,17 @@ function clientOf({ tlsPort }, tls = certificates.client) {
     retryStrategy: null,
     enableReadyCheck: false,
   });
-  cleanups.push(() => client.disconnect());
+  onTestFinished(() => client.disconnect());
   return client.on('error', () => {});
 }
 
 const infoOf = async (server, section) => fields(await server.text('INFO', section));
 
 describe('a cluster with certificates', () => {
-  const fleet = new Fleet();
+  const fleet = useFleet();
   const node = certificates.issue({ name: 'node', hosts: ['node.test', host] });
   const login = { username: 'app', password: 'sesame' };
   let servers: TlsServerProcess[];
-  afterAll(() => fleet.dispose());
   beforeAll(async () => {
     servers = await startWithTls(fleet, [slotmeshNode, slotmeshNode], certificates, [
       ...[...TLS_LINKS, ...PATIENT, '--tls-expected-peer-name', 'node.test'],
@@ -73,8 +71,7 @@ describe('a cluster with certificates', () => {
 
   it('serves ioredis with a user', async () => {
     const redisOptions = { ...login, tls: certificates.client };
-    const client = new Cluster([{ host, port: servers[0].tlsPort }], { redisOptions });
-    cleanups.push(() => client.disconnect());
+    const client = forTest(new Cluster([{ host, port: servers[0].tlsPort }], { redisOptions }));
     for (const key of KEYS) expect(await client.set(key, 'ioredis', 'GET')).not.toBe('ioredis');
     await expect(client.get('other')).rejects.toThrow('NOPERM');
   });
@@ -85,7 +82,7 @@ describe('a cluster with certificates', () => {
       defaults: { ...login, socket: { tls: true, ...certificates.client } },
     });
     await client.on('error', () => {}).connect();
-    cleanups.push(() => client.destroy());
+    onTestFinished(() => client.destroy());
     const value = randomBytes(3_000_000).toString('hex');
     for (const key of KEYS) {
       await client.set(key, value);
@@ -201,8 +198,7 @@ describe('a cluster with certificates', () => {
 });
 
 describe('a cluster with the shared secret', () => {
-  const fleet = new Fleet();
-  afterAll(() => fleet.dispose());
+  const fleet = useFleet();
 
   it('gets it while it runs, changes it, and moves keys with it', async () => {
     const args = [...PATIENT, '--repl-diskless-sync-delay', '0'];

@@ -5,11 +5,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { keyForSlot } from '@slotmesh/crc16-slots';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { eventually, until } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { buildReleasedServer, hasRelease } from '../../../../scripts/testing/released-server.ts';
 import { Fleet, follow, formCluster, joinAll } from '../../../../scripts/testing/servers/fleet.ts';
 import {
@@ -71,18 +71,17 @@ describeIfInstalled(
   hasRelease(RELEASE),
   `a cluster of ${RELEASE}`,
   () => {
-    const folder = temporaryDirectory();
+    const folder = useFolder();
     const fleet = new Fleet();
     const appenders: Appender[] = [];
     let released = '';
     beforeAll(async () => {
-      released = await buildReleasedServer(RELEASE, folder.path);
+      released = await buildReleasedServer(RELEASE, folder);
     });
     afterEach(async () => {
       const stopped = appenders.splice(0).map((one) => one.stop());
       await Promise.all([fleet.dispose(), ...stopped]);
     });
-    afterAll(folder.remove);
 
     it.each([
       { name: 'without durable writes', shards: 3, nodes: 6, isDurable: false },

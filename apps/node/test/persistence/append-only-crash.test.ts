@@ -13,7 +13,6 @@ import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
   fill,
   infoNumber,
-  PlainServers,
   untilEqual,
   WriteLoad,
 } from '../../../../scripts/testing/servers/plain-servers.ts';
@@ -23,6 +22,7 @@ import {
   type ServerProcess,
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const KILLS = Number(process.env.SLOTMESH_KILLS ?? 6);
 const POLICIES = ['always', 'everysec'];
@@ -32,8 +32,7 @@ const BALLAST_KEYS = 10_000;
 /** The largest value takes more than one write to the file. */
 const VALUE_BYTES = [10, 10, 600, 10, 5000, 10, 10, 300_000];
 
-const servers = new PlainServers();
-afterEach(() => servers.dispose());
+const servers = usePlainServers(afterEach);
 
 /**
  * Sends numbered transactions until the connection breaks. Each stores its number and counts itself, so a hole shows as a difference

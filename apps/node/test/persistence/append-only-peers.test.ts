@@ -2,7 +2,7 @@
 
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import {
   describeWithNewerServers,
@@ -10,13 +10,13 @@ import {
   VALKEY_9,
 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis, runTool } from '../../../../scripts/testing/real-redis.ts';
-import { PlainServers } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   redisServer,
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const FOLDER = 'appendonlydir';
 const YEAR_2100_MS = 4_102_444_800_123;
@@ -99,7 +99,7 @@ async function startFrom(server: ServerProcess, other: ServerProcess): Promise<v
 }
 
 function describePeer(kind: ServerKind): void {
-  const servers = new PlainServers();
+  const servers = usePlainServers();
   const isNewer = kind !== redisServer;
   const theirWrites = isNewer
     ? [...FIELD_WRITES, ...NEWER_WRITES, ...(OWN_WRITES.get(kind) ?? [])]
@@ -113,7 +113,6 @@ function describePeer(kind: ServerKind): void {
       [slotmeshNode, kind].map((one) => servers.start(one, ...args)),
     );
   });
-  afterAll(() => servers.dispose());
 
   /** Leaves only this server running, without data. */
   async function beginWith(server: ServerProcess): Promise<void> {

@@ -19,7 +19,6 @@ import {
   errorOf,
   fill,
   infoNumber,
-  PlainServers,
 } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   type Exit,
@@ -28,6 +27,7 @@ import {
   type ServerKind,
   type ServerProcess,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const SAVES = ['--save', '3600 1'];
 
@@ -80,8 +80,7 @@ async function untilSaved(server: ServerProcess, status: 'ok' | 'err'): Promise<
 }
 
 describeWithRedis('the data file', () => {
-  const servers = new PlainServers();
-  afterEach(() => servers.dispose());
+  const servers = usePlainServers(afterEach);
 
   it('that SAVE has written is found by the next start, expiries as well', async () => {
     const server = await servers.start(ours);

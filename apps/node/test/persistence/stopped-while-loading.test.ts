@@ -1,10 +1,10 @@
 // A node that is told to end while it loads its data ends at once, as redis-server does, and the file stays as it is.
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { Config, loadConfigText, Node } from '../../src/index.ts';
 
 const SILENT = { writeLog: () => undefined };
@@ -12,14 +12,13 @@ const SILENT = { writeLog: () => undefined };
 let directory: string;
 let config: Config;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'slotmesh-loading-'));
+  directory = testFolder();
   config = new Config();
   loadConfigText(
     config,
     `port 0\nunixsocket ${join(directory, 'socket')}\ndir ${directory}\nsave 3600 1\nrdbcompression no`,
   );
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 it('ends, and does not save what it has loaded so far', async () => {
   const first = await Node.start({ config, ...SILENT });

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
@@ -12,15 +13,13 @@ it('serves clients with the public API of a Node.js whose private parts have cha
   });
   onTestFinished(() => node.discard());
   const port = await freeClusterPort();
-  const first = await node.client();
-  onTestFinished(() => first.close());
+  const first = forTest(await node.client());
   const value = 'v'.repeat(3_000_000);
   expect(await first.text('SET', 'k', value)).toBe('OK');
   expect(await first.text('CONFIG', 'SET', 'port', String(port))).toBe('OK');
   // Without the private handles, the new port opens one tick after the reply.
   await first.text('PING');
-  const second = await TestClient.open(port);
-  onTestFinished(() => second.close());
+  const second = forTest(await TestClient.open(port));
   expect((await second.text('GET', 'k')) === value).toBe(true);
   node.child.kill('SIGTERM');
   expect(await node.exit).toMatchObject({ code: 0, stderr: '' });

@@ -5,16 +5,13 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import {
-  fill,
-  infoNumber,
-  PlainServers,
-} from '../../../../scripts/testing/servers/plain-servers.ts';
+import { fill, infoNumber } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   ours,
   redisServer,
   type ServerProcess,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 /** Fields that appear as commands are used. */
 const BY_USE = /^(cmdstat_|errorstat_|latency_percentiles_)/;
@@ -32,8 +29,7 @@ function expectAllInOrder(mine: readonly string[], real: readonly string[]): voi
 }
 
 describeWithRedis('INFO has each field of redis-server, in its order', () => {
-  const servers = new PlainServers();
-  afterEach(() => servers.dispose());
+  const servers = usePlainServers(afterEach);
 
   it.each([['a single server'], ['a cluster node', '--cluster-enabled', 'yes']])(
     'as %s',
@@ -73,8 +69,7 @@ describeWithRedis('INFO has each field of redis-server, in its order', () => {
 });
 
 describe('used memory', () => {
-  const servers = new PlainServers();
-  afterEach(() => servers.dispose());
+  const servers = usePlainServers(afterEach);
 
   it('rises and falls with the data, which go back to the system', async () => {
     const server = await servers.start(ours);
@@ -106,8 +101,7 @@ describe('used memory', () => {
 });
 
 describe('maxmemory-clients', () => {
-  const servers = new PlainServers();
-  afterEach(() => servers.dispose());
+  const servers = usePlainServers(afterEach);
 
   it('disconnects the client that takes most, but none in NO-EVICT mode', async () => {
     const server = await servers.start(ours, '--maxmemory-clients', '2mb');

@@ -3,17 +3,16 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { NodeProcess, type StartOptions } from '../support/node-process.ts';
 
 const GIB = 2 ** 30;
 
 async function start(options: StartOptions) {
-  const node = await NodeProcess.start(['--save', ''], { cluster: false, ...options });
-  onTestFinished(() => node.discard());
-  const client = new Redis(node.port, '127.0.0.1', { retryStrategy: null });
-  onTestFinished(() => client.disconnect());
+  const node = forTest(await NodeProcess.start(['--save', ''], { cluster: false, ...options }));
+  const client = forTest(new Redis(node.port, '127.0.0.1', { retryStrategy: null }));
   return { node, client };
 }
 

@@ -3,7 +3,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
 const PATIENT = { timeout: 30_000 };
@@ -12,9 +13,7 @@ async function start(args: string[] = [], cluster = false): Promise<NodeProcess>
   const dir = mkdtempSync(join(tmpdir(), 'slotmesh-node-'));
   const configFile = join(dir, 'redis.conf');
   writeFileSync(configFile, 'enable-debug-command yes\nsave 3600 1\n');
-  const node = await NodeProcess.start(args, { dir, configFile, cluster });
-  onTestFinished(() => node.discard());
-  return node;
+  return forTest(await NodeProcess.start(args, { dir, configFile, cluster }));
 }
 
 async function ask(node: NodeProcess, line: string): Promise<string> {

@@ -6,28 +6,15 @@ import { connect as connectSocket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { asPairs, TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
-import { NodeProcess } from '../support/node-process.ts';
-
-const started: NodeProcess[] = [];
-const clients: TestClient[] = [];
-afterEach(async () => {
-  for (const client of clients.splice(0)) client.close();
-  for (const node of started.splice(0)) await node.discard();
-});
-
-async function start(...args: Parameters<typeof NodeProcess.start>): Promise<NodeProcess> {
-  const node = await NodeProcess.start(...args);
-  started.push(node);
-  return node;
-}
+import type { NodeProcess } from '../support/node-process.ts';
+import { start } from '../support/test-nodes.ts';
 
 async function connect(node: NodeProcess): Promise<TestClient> {
-  const client = await node.client();
-  clients.push(client);
-  return client;
+  return forTest(await node.client());
 }
 
 describe('the end of a node', () => {
@@ -235,7 +222,7 @@ describe('ports and addresses that change while a node runs', () => {
     const port = await freeClusterPort();
     expect(await set(first, 'port', String(port))).toBe('OK');
     expect(await first.text('cluster', 'nodes')).toContain(`:${port}@${port + 10_000} myself`);
-    clients.push(await TestClient.open(port), await TestClient.open(port + 10_000));
+    for (const one of [port, port + 10_000]) forTest(await TestClient.open(one));
     await seen(`127.0.0.1:${port}@${port + 10_000} master - `);
   });
 });
@@ -290,20 +277,17 @@ describe.each(IO_THREADS)('who may talk to a node, io-threads %s', (threads) => 
   it('protected mode lets in nobody from outside', async ({ skip }) => {
     skip(outside === undefined, 'this machine has no IPv4 address but loopback');
     const node = await start(['--bind', '*']);
-    const stranger = await TestClient.open(node.port, { host: outside?.address });
-    clients.push(stranger);
+    const stranger = forTest(await TestClient.open(node.port, { host: outside?.address }));
     expect((await stranger.next()) as { message: string }).toMatchObject({
       message: expect.stringMatching(/^DENIED Redis is running in protected mode because/),
     });
     await stranger.closed;
     const local = await connect(node);
     expect(await local.text('config', 'set', 'protected-mode', 'no')).toBe('OK');
-    const guest = await TestClient.open(node.port, { host: outside?.address });
-    clients.push(guest);
+    const guest = forTest(await TestClient.open(node.port, { host: outside?.address }));
     expect(await guest.text('ping')).toBe('PONG');
     await local.text('config', 'set', 'protected-mode', 'yes', 'requirepass', 'secret');
-    const known = await TestClient.open(node.port, { host: outside?.address });
-    clients.push(known);
+    const known = forTest(await TestClient.open(node.port, { host: outside?.address }));
     expect(await known.text('auth', 'secret')).toBe('OK');
   });
 

@@ -5,26 +5,15 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { describeWithRedis, freeClusterPort } from '../../../../scripts/testing/real-redis.ts';
 import { NodeProcess, PROGRAM } from '../support/node-process.ts';
-
-const started: NodeProcess[] = [];
-afterEach(async () => {
-  for (const node of started.splice(0)) await node.discard();
-});
-
-async function start(...args: Parameters<typeof NodeProcess.start>): Promise<NodeProcess> {
-  const node = await NodeProcess.start(...args);
-  started.push(node);
-  return node;
-}
+import { start } from '../support/test-nodes.ts';
 
 function run(...args: Parameters<typeof NodeProcess.run>): NodeProcess {
-  const node = NodeProcess.run(...args);
-  started.push(node);
-  return node;
+  return forTest(NodeProcess.run(...args));
 }
 
 /** A program that cannot start: its exit code, and the last line that it wrote. */

@@ -1,18 +1,17 @@
 // The program with the files and under the supervisors that operators have.
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
 import { NodeProcess } from '../support/node-process.ts';
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'slotmesh-node-'));
+  dir = testFolder();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 function write(name: string, content: string | Uint8Array, mode = 0o644): string {
   writeFileSync(join(dir, name), content, { mode });

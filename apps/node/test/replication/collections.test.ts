@@ -10,23 +10,15 @@ import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
   dumpPath,
   infoNumber,
-  PlainServers,
   untilEqual,
   untilLinkUp,
 } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
-  ours,
-  redisServer,
-  type ServerKind,
+  REPLICA_PAIRS,
   type ServerProcess,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 import { CollectionLoad } from '../support/collection-load.ts';
-
-const PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
-  ['ours of a real primary', redisServer, ours],
-  ['a real one of ours', ours, redisServer],
-  ['ours of ours', ours, ours],
-];
 
 async function fillAll(server: ServerProcess): Promise<void> {
   const client = await RedisClient.open(server.port);
@@ -40,10 +32,9 @@ async function untilWritten(load: CollectionLoad, more: number): Promise<void> {
 }
 
 describeWithRedis('a replica', () => {
-  const servers = new PlainServers();
-  afterEach(() => servers.dispose());
+  const servers = usePlainServers(afterEach);
 
-  describe.each(PAIRS)('%s', (_name, primaryKind, replicaKind) => {
+  describe.each(REPLICA_PAIRS)('%s', (_name, primaryKind, replicaKind) => {
     it('has the same collections after they have changed while it was synchronized, and the link was cut', async () => {
       const primary = await servers.start(primaryKind, '--repl-backlog-size', '256mb');
       await fillAll(primary);

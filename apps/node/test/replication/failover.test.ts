@@ -1,6 +1,6 @@
 // FAILOVER between two servers without a cluster. Valkey on both sides shows that the expectations are its behaviour.
 
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
@@ -8,7 +8,6 @@ import { describeWithReference } from '../../../../scripts/testing/real-redis.ts
 import {
   errorOf,
   infoNumber,
-  PlainServers,
   untilEqual,
 } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
@@ -16,6 +15,7 @@ import {
   type ServerKind,
   type ServerProcess,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const valkey: ServerKind = { name: 'valkey-server', command: VALKEY_9.command, args: [] };
 
@@ -24,8 +24,7 @@ function untilInfo(server: ServerProcess, text: string): Promise<void> {
 }
 
 describeWithReference('FAILOVER', () => {
-  const servers = new PlainServers();
-  afterAll(() => servers.dispose());
+  const servers = usePlainServers();
 
   async function pair(primaryKind: ServerKind, replicaKind: ServerKind) {
     const primary = await servers.start(primaryKind);

@@ -9,7 +9,6 @@ import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
   dumpPath,
   errorOf,
-  PlainServers,
   untilEqual,
 } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
@@ -17,6 +16,7 @@ import {
   redisServer,
   type ServerKind,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
   ['ours of a real primary', redisServer, ours],
@@ -30,8 +30,7 @@ function library(name: string): string {
 }
 
 describeWithRedis('functions', () => {
-  const servers = new PlainServers();
-  afterEach(() => servers.dispose());
+  const servers = usePlainServers(afterEach);
 
   describe.each(PAIRS)('%s', (_name, primaryKind, replicaKind) => {
     it('are on the replica, and in its data file', async () => {

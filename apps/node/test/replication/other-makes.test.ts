@@ -4,13 +4,13 @@
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { NEWER_SERVERS, REDIS_8, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, formClusterByHand } from '../../../../scripts/testing/servers/fleet.ts';
+import { formClusterByHand } from '../../../../scripts/testing/servers/fleet.ts';
 import {
   PATIENT,
   redisServer,
@@ -18,6 +18,7 @@ import {
   type ServerProcess,
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
 
 const LATER = 4_000_000_000_000;
 const FAST_SYNC = ['--repl-diskless-sync-delay', '0'];
@@ -111,8 +112,7 @@ async function expectSameData(primary: ServerProcess, replicas: readonly ServerP
 }
 
 function replicasOfOtherMakes(): void {
-  const fleet = new Fleet();
-  afterAll(() => fleet.dispose());
+  const fleet = useFleet();
   const startPlain = (...kinds: ServerKind[]) =>
     fleet.start(kinds, [...FAST_SYNC, '--cluster-enabled', 'no']);
   let primary: ServerProcess;

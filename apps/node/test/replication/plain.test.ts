@@ -1,7 +1,7 @@
 // Replication between single servers, ours and real ones in both roles: the data are the same in the end whatever happens
 // on the way, and what can be continued is continued.
 
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { fields } from '../../../../scripts/testing/servers/cluster-view.ts';
@@ -9,7 +9,6 @@ import {
   errorOf,
   fill,
   infoNumber,
-  PlainServers,
   untilEqual,
   untilLinkUp,
   WriteLoad,
@@ -17,23 +16,18 @@ import {
 import { replicationState } from '../../../../scripts/testing/servers/replication-state.ts';
 import {
   ours,
+  REPLICA_PAIRS,
   redisServer,
   type ServerKind,
   type ServerProcess,
 } from '../../../../scripts/testing/servers/server-process.ts';
-
-const PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
-  ['ours of a real primary', redisServer, ours],
-  ['a real one of ours', ours, redisServer],
-  ['ours of ours', ours, ours],
-];
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 
 describeWithRedis('a replica', () => {
-  const servers = new PlainServers();
-  afterAll(() => servers.dispose());
+  const servers = usePlainServers();
 
   // The cases mostly wait, so they wait together.
-  describe.concurrent.each(PAIRS)('%s', (_name, primaryKind, replicaKind) => {
+  describe.concurrent.each(REPLICA_PAIRS)('%s', (_name, primaryKind, replicaKind) => {
     it.each(['yes', 'no'])(
       'has all data while a load writes, with repl-diskless-sync %s, and goes on after a cut',
       async (diskless) => {
@@ -202,8 +196,7 @@ describeWithRedis('a replica', () => {
 });
 
 describeWithRedis('what servers say of replication', () => {
-  const servers = new PlainServers();
-  afterAll(() => servers.dispose());
+  const servers = usePlainServers();
 
   /** What both kinds say, without what differs from run to run. */
   async function tour(kind: ServerKind): Promise<unknown> {

@@ -4,37 +4,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RdbReader } from '@slotmesh/rdb';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
-import {
-  describeWithRedis,
-  freePort,
-  runRedisCli,
-  type TemporaryDirectory,
-  temporaryDirectory,
-} from '../../../../scripts/testing/real-redis.ts';
-import { Config, loadConfigText, Node } from '../../src/index.ts';
-
-let directory: TemporaryDirectory;
-let nodes: Node[];
-beforeEach(() => {
-  directory = temporaryDirectory('slotmesh-small-');
-  nodes = [];
-});
-afterEach(async () => {
-  await Promise.all(nodes.map((node) => node.kill()));
-  await directory.remove();
-});
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { describeWithRedis, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
+import type { Node } from '../../src/index.ts';
+import { startInProcess } from '../support/test-nodes.ts';
 
 async function start(...lines: string[]): Promise<{ node: Node; client: TestClient }> {
-  const config = new Config();
-  const port = await freePort();
-  const all = [`port ${port}`, 'bind 127.0.0.1', `dir ${directory.path}`, 'save ""'];
-  const text = [...all, `dbfilename ${port}.rdb`, 'repl-diskless-sync-delay 0', ...lines];
-  loadConfigText(config, text.join('\n'));
-  const node = await Node.start({ config, writeLog: () => undefined });
-  nodes.push(node);
-  return { node, client: await TestClient.open(port) };
+  const node = await startInProcess(testFolder(), ['repl-diskless-sync-delay 0', ...lines]);
+  return { node, client: await TestClient.open(node.port) };
 }
 
 it.each(['disabled', 'on-empty-db'])(
@@ -65,7 +44,7 @@ describeWithRedis('redis-cli', () => {
       ['--functions-rdb', 0],
       ['--rdb', 1],
     ] as const) {
-      const path = join(directory.path, 'fetched.rdb');
+      const path = join(testFolder(), 'fetched.rdb');
       await runRedisCli(['-p', String(node.port), option, path]);
       const reader = new RdbReader();
       reader.push(readFileSync(path));

@@ -5,6 +5,7 @@
 
 import { startCluster, type TestCluster } from 'slotmesh/testing';
 import { afterAll, beforeAll, describe, it } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { startProxy } from '../support/proxied-cluster.ts';
 import { useBeeQueue } from './bee-queue.ts';
 import { useBullmq } from './bullmq.ts';
@@ -38,12 +39,8 @@ describe('while a primary is killed', () => {
 
   // The package knows no cluster clients, and loads its scripts only once.
   it('bee-queue does all jobs, through the proxy', async () => {
-    const proxy = await startProxy([cluster]);
-    try {
-      await useBeeQueue({ port: proxy.port, kind: 'proxy', disturb }, 'bee');
-    } finally {
-      await proxy.stop();
-    }
+    const proxy = forTest(await startProxy([cluster]));
+    await useBeeQueue({ port: proxy.port, kind: 'proxy', disturb }, 'bee');
   });
 
   it('redlock keeps its locks', () => useLocks(deployment, 'locks'));

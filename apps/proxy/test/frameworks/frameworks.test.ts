@@ -3,8 +3,7 @@
 // Each program starts its own workers, and ends when its jobs are done. A job writes a line to a file whenever it runs.
 
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -15,6 +14,7 @@ import {
   PYTHON,
   thisMachine,
 } from '../../../../scripts/testing/install-programs.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { startCluster, type TestCluster } from '../../../slotmesh/src/testing/index.ts';
 import { RedisProxy } from '../../src/index.ts';
 
@@ -31,10 +31,9 @@ describe
   .concurrent(`frameworks (they need ${needed})`, { timeout: TIMEOUT_MS }, () => {
     let cluster: TestCluster;
     let proxy: RedisProxy;
-    let folder: string;
+    const folder = useFolder();
 
     beforeAll(async () => {
-      folder = mkdtempSync(join(tmpdir(), 'frameworks-'));
       // On a busy machine a short timeout would reconnect the cluster bus, which loses published messages.
       const config = { 'cluster-node-timeout': String(TIMEOUT_MS) };
       cluster = await startCluster({ replicas: 0, config });
@@ -45,7 +44,6 @@ describe
     afterAll(async () => {
       await proxy.stop();
       await cluster.stop();
-      rmSync(folder, { recursive: true });
     });
 
     /** Returns the last line of the output as JSON, and the sorted lines of the jobs. */

@@ -14,9 +14,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseManifest, planRestore, type RestorePlan } from '@slotmesh/aof';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { commandsOf, resp, SealedFile } from '../../../../packages/aof/test/support/files.ts';
-import { type TemporaryDirectory, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { main } from '../../src/aof/main.ts';
 import { writeFolder } from '../../src/aof/new-folder.ts';
 import { locate, Source } from '../../src/aof/source.ts';
@@ -33,8 +33,8 @@ const WRITES = new SealedFile('', { timeMs: TIME_MS })
   .seal({ timeMs: TIME_MS + 2000 })
   .seal({ timeMs: TIME_MS + 3000 }).text;
 
-let directory: TemporaryDirectory;
-const at = (path: string): string => join(directory.path, path);
+let directory: string;
+const at = (path: string): string => join(directory, path);
 
 function write(path: string, text: string): void {
   mkdirSync(dirname(at(path)), { recursive: true });
@@ -42,12 +42,10 @@ function write(path: string, text: string): void {
 }
 
 beforeEach(() => {
-  directory = temporaryDirectory('slotmesh-aof-');
+  directory = testFolder();
   write(MANIFEST, 'file appendonly.aof.1.incr.aof seq 1 type i\n');
   write(LOG, WRITES);
 });
-
-afterEach(() => directory.remove());
 
 /** Runs the command in this process. Words that begin with `old` or `new` are paths. */
 async function aof(line: string): Promise<{ code: unknown; text: string }> {
@@ -60,7 +58,7 @@ async function aof(line: string): Promise<{ code: unknown; text: string }> {
   );
   try {
     await main(line.split(' ').map((word) => (/^(old|new)/.test(word) ? at(word) : word)));
-    return { code: process.exitCode, text: text.replaceAll(`${directory.path}/`, '') };
+    return { code: process.exitCode, text: text.replaceAll(`${directory}/`, '') };
   } finally {
     process.exitCode = undefined;
     for (const spy of spies) spy.mockRestore();
@@ -270,6 +268,6 @@ describe('aof restore', () => {
 
 test('the program has the command, and its exit code', async () => {
   write(LOG, `${WRITES}*`);
-  const { code, stdout } = await new Program(directory.path, 'aof', 'check', 'old').ended;
+  const { code, stdout } = await new Program(directory, 'aof', 'check', 'old').ended;
   expect([code, stdout]).toEqual([1, expect.stringContaining('A start cuts 1 byte off')]);
 });

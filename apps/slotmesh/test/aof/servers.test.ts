@@ -7,7 +7,6 @@ import { describeWithNewerServers } from '../../../../scripts/testing/newer-serv
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
   infoNumber,
-  PlainServers,
   untilEqual,
   WriteLoad,
 } from '../../../../scripts/testing/servers/plain-servers.ts';
@@ -17,10 +16,10 @@ import {
   type ServerProcess,
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { usePlainServers } from '../../../../scripts/testing/servers/use-servers.ts';
 import { Program } from '../support/program.ts';
 
-const servers = new PlainServers();
-afterEach(() => servers.dispose());
+const servers = usePlainServers(afterEach);
 
 const DIRECTIVES = ['--appendonly', 'yes', '--slotmesh-aof-history-seconds', '1000'];
 

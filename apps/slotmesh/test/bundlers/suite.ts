@@ -3,12 +3,13 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { linkPackages } from '../../../../scripts/check/examples.ts';
 import { capture, root } from '../../../../scripts/lib/run.mjs';
 import { until } from '../../../../scripts/testing/eventually.ts';
 import { downloadEnvironment } from '../../../../scripts/testing/extra-certificates.ts';
-import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../../scripts/testing/ports.ts';
 import { Program } from '../support/program.ts';
 import { database, everything, HOSTS, SITE } from './sources.ts';
 
@@ -27,7 +28,7 @@ const run = (cwd: string, command: string, ...args: readonly string[]): Promise<
 export function describeBundlers(project: string): void {
   describe('in a bundle', () => {
     const sources = join(project, 'bundled');
-    const elsewhere = temporaryDirectory('slotmesh-bundles-');
+    const elsewhere = useFolder();
     const bundlers = {
       esbuild: [join(sources, 'node_modules/.bin/esbuild'), '--bundle', '--outfile'],
       rolldown: [join(root, 'node_modules/.bin/rolldown'), '--no-codeSplitting', '--file'],
@@ -51,7 +52,6 @@ export function describeBundlers(project: string): void {
       const linked = Object.entries(FROM_CHECKOUT);
       linkPackages(new Map(linked.map(([name, path]) => [name, join(root, path)])), sources);
     }, INSTALL_TIMEOUT_MS);
-    afterAll(() => elsewhere.remove());
 
     it.each([
       ['esbuild', 'import.mjs', 'esm', ['--minify']],
@@ -63,7 +63,7 @@ export function describeBundlers(project: string): void {
     ] as const)(
       'has all entries after %s makes %s into %s %j',
       async (name, entry, format, more) => {
-        const folder = fill(join(elsewhere.path, `${name}-${entry}-${format}`), {});
+        const folder = fill(join(elsewhere, `${name}-${entry}-${format}`), {});
         const bundle = join(folder, format === 'esm' ? 'app.mjs' : 'app.cjs');
         const [bundler, oneFile, output] = bundlers[name];
         const flags = ['--platform=node', `--format=${format}`, `${output}=${bundle}`, ...more];
@@ -84,7 +84,7 @@ export function describeBundlers(project: string): void {
     );
 
     it('has a member and a node, which the tarball does not export', async () => {
-      const folder = fill(join(elsewhere.path, 'hosts'), {});
+      const folder = fill(join(elsewhere, 'hosts'), {});
       const bundle = join(folder, 'app.cjs');
       const [esbuild] = bundlers.esbuild;
       const flags = ['--bundle', '--platform=node', '--minify', `--outfile=${bundle}`];
@@ -98,7 +98,7 @@ export function describeBundlers(project: string): void {
       'serves a page and a route from one folder with %s: through an edit, and after a build',
       async (name) => {
         const site = fill(join(sources, name), SITE);
-        const output = join(elsewhere.path, name);
+        const output = join(elsewhere, name);
         async function start(directory: string, bin: string) {
           const port = await freePort();
           const server = new Program({ directory, bin }, `${output}-data`, `${port}`);

@@ -1,24 +1,19 @@
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { CommandError, type Database, open } from '../../src/index.ts';
 
 const codeOf = (call: Promise<unknown>) => call.catch((error) => error.code);
 
 describe.each(['memory', 'everysec', 'always'])('db.call with %s', (kind) => {
-  let directory: ReturnType<typeof temporaryDirectory>;
+  let directory: string;
   let db: Database;
   beforeEach(async () => {
-    directory = temporaryDirectory('slotmesh-calls-');
-    db = await (kind === 'memory'
-      ? open()
-      : open(directory.path, { config: { appendfsync: kind } }));
+    directory = testFolder();
+    db = await (kind === 'memory' ? open() : open(directory, { config: { appendfsync: kind } }));
   });
-  afterEach(async () => {
-    await db.close();
-    await directory.remove();
-  });
+  afterEach(() => db.close());
 
   it('returns ordinary values unchanged', async () => {
     expect(await db.call('GET', 'missing')).toBeNull();

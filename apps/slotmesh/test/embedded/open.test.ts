@@ -12,20 +12,17 @@ import {
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Redis } from 'ioredis';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { forTest, useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { type OpenOptions, open } from '../../src/index.ts';
 import { openApart } from '../support/open-apart.ts';
 
-const directory = temporaryDirectory('slotmesh-open-');
-const path = (name: string) => join(directory.path, name);
-afterAll(() => directory.remove());
+const directory = useFolder();
+const path = (name: string) => join(directory, name);
 
 async function opened(folder?: string | URL, options?: OpenOptions) {
-  const db = await open(folder, options);
-  onTestFinished(() => db.close());
-  return db;
+  return forTest(await open(folder, options));
 }
 
 it('makes its folder, and finds its own data again, also if it was closed during a rewrite', async () => {

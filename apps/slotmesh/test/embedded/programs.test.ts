@@ -3,32 +3,31 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeAll, expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
-import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../../scripts/testing/ports.ts';
 import { runTool } from '../../../../scripts/testing/real-redis.ts';
 import { endAll, Program } from '../support/program.ts';
 
 const app = fileURLToPath(new URL('../..', import.meta.url));
-const directory = temporaryDirectory('slotmesh-guest-');
+const directory = useFolder();
 
 beforeAll(() => {
-  const modules = join(directory.path, 'node_modules');
+  const modules = join(directory, 'node_modules');
   mkdirSync(modules);
   symlinkSync(app, join(modules, 'slotmesh'), 'junction');
   symlinkSync(join(app, 'node_modules/bullmq'), join(modules, 'bullmq'), 'junction');
 });
 afterEach(endAll);
-afterAll(() => directory.remove());
 
 function write(name: string, code: string): string {
-  const file = join(directory.path, `${name}.mjs`);
+  const file = join(directory, `${name}.mjs`);
   writeFileSync(file, `import { open } from 'slotmesh';\n${code}`);
   return file;
 }
 
-const start = (name: string, code: string) =>
-  new Program({ directory: directory.path, bin: write(name, code) });
+const start = (name: string, code: string) => new Program({ directory, bin: write(name, code) });
 
 it("keeps BullMQ's jobs and every acknowledged write through kill -9, and shares its folder with the command", async () => {
   const head = `
@@ -47,7 +46,7 @@ it("keeps BullMQ's jobs and every acknowledged write through kill -9, and shares
 
   const port = await freePort();
   const server = new Program(
-    directory.path,
+    directory,
     '--dir',
     'jobs',
     '--port',

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { expect, it, onTestFinished } from 'vitest';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { CommandError, DatabaseError, open } from '../../src/index.ts';
 import { openApart } from '../support/open-apart.ts';
 
@@ -17,9 +17,8 @@ const PATIENCE = { timeout: 120_000, interval: 10 };
 /** More than fifty processes start one after the other, beside the other long tests. */
 const KILLS_TIMEOUT_MS = 1_800_000;
 
-const directory = temporaryDirectory('slotmesh-holders-');
-afterAll(() => directory.remove());
-const path = (name: string) => join(directory.path, name);
+const directory = useFolder();
+const path = (name: string) => join(directory, name);
 
 const script = (folder: string, body: string) => `
   import(${JSON.stringify(BUILT)}).then(async ({ open }) => {
@@ -159,7 +158,7 @@ it.runIf(hasContainers)('attaches to another container, under a long path', asyn
   // Its temporary folder is not ours.
   const holder = await startHolder(folder, 'db.close()', [
     'env',
-    `TMPDIR=${directory.path}`,
+    `TMPDIR=${directory}`,
     ...CONTAINER,
   ]);
   const db = await openApart(folder, { shared: true });

@@ -4,15 +4,15 @@ import { once } from 'node:events';
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
-import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { forTest, useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../../scripts/testing/ports.ts';
 import { CommandError, type Database, type OpenOptions, open } from '../../src/index.ts';
 import { openApart } from '../support/open-apart.ts';
 
-const directory = temporaryDirectory('slotmesh-shared-');
-afterAll(() => directory.remove());
-const path = (name: string) => join(directory.path, name);
+const directory = useFolder();
+const path = (name: string) => join(directory, name);
 const share = (name: string, options?: OpenOptions) =>
   openApart(path(name), { shared: true, ...options });
 const clients = (db: Database) => db.call<string>('INFO', 'clients');
@@ -34,8 +34,7 @@ it('gives an attached process the replies and errors of the holder, and keeps th
 it('needs the option on both sides, and a later open of the holder may give it', async () => {
   await share('with');
   await expect(openApart(path('with'))).rejects.toThrow('{ shared: true }');
-  const plain = await open(path('without'));
-  onTestFinished(() => plain.close());
+  const plain = forTest(await open(path('without')));
   await expect(share('without')).rejects.toThrow('{ shared: true }');
   const later = await open(path('without'), { shared: true });
   const attached = await share('without');
@@ -117,8 +116,7 @@ it('keeps the config, the password and a chosen port for a holder that has given
 });
 
 it('stays a primary after REPLICAOF NO ONE', async () => {
-  const primary = await open();
-  onTestFinished(() => primary.close());
+  const primary = forTest(await open());
   const holder = await share('role', { config: { replicaof: `${primary.host} ${primary.port}` } });
   const db = await share('role');
   await db.call('REPLICAOF', 'NO', 'ONE');

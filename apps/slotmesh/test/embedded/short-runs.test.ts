@@ -2,19 +2,13 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { expect, it } from 'vitest';
+import { forTest, testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { runTool } from '../../../../scripts/testing/real-redis.ts';
 import { open } from '../../src/index.ts';
 
 const ENTRY = new URL('../../dist/program/index.js', import.meta.url).href;
 const hasNoUlimit = process.platform === 'win32';
-
-function newFolder(): string {
-  const directory = temporaryDirectory('slotmesh-runs-');
-  onTestFinished(directory.remove);
-  return directory.path;
-}
 
 function sizeOf(folder: string): number {
   const files = join(folder, 'appendonlydir');
@@ -34,7 +28,7 @@ const runOnSmallDisk = (code: string) =>
   });
 
 it('has rewritten a grown file when open resolves, so that the run may end at once', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   for (let run = 0; run < 8; run++) {
     const db = await open(folder, { port: false });
     expect(sizeOf(folder)).toBeLessThanOrEqual(1024 * 1024);
@@ -47,7 +41,7 @@ it('has rewritten a grown file when open resolves, so that the run may end at on
 it.each([{ 'auto-aof-rewrite-percentage': 0 }, { 'auto-aof-rewrite-min-size': '64mb' }])(
   'leaves the file alone with %o',
   async (config) => {
-    const folder = newFolder();
+    const folder = testFolder();
     for (let run = 0; run < 2; run++) {
       const db = await open(folder, { port: false, config });
       await db.call('SET', 'cache', 'x'.repeat(1_100_000));
@@ -58,7 +52,7 @@ it.each([{ 'auto-aof-rewrite-percentage': 0 }, { 'auto-aof-rewrite-min-size': '6
 );
 
 it('writes the calls that start together as one batch', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   const db = await open(folder, { port: false });
   const before = sizeOf(folder);
   await Promise.all(Array.from({ length: 100 }, () => db.call('INCR', 'n')));
@@ -73,7 +67,7 @@ it.skipIf(hasNoUlimit).each([
   ['everysec', 500_000],
   ['no', 1000],
 ])('acknowledges no refused write under %s, with values of %i bytes', async (policy, size) => {
-  const folder = newFolder();
+  const folder = testFolder();
   const { stdout } = await runOnSmallDisk(`
     const db = await open(${JSON.stringify(folder)}, { config: { appendfsync: '${policy}' } });
     await db.call('SET', 'first', 'kept');
@@ -88,13 +82,12 @@ it.skipIf(hasNoUlimit).each([
     message: expect.stringMatching(/append-only file cannot be written: .*too large/i),
     after: ['kept', 'MISCONF'],
   });
-  const db = await open(folder, { port: false });
-  onTestFinished(() => db.close());
+  const db = forTest(await open(folder, { port: false }));
   expect(await db.call('LLEN', 'list')).toBeGreaterThanOrEqual(count);
 });
 
 it.skipIf(hasNoUlimit)('opens a grown file that the disk cannot rewrite', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   const db = await open(folder, { port: false });
   await db.call('SET', 'cache', 'x'.repeat(1_100_000));
   await db.close();

@@ -1,15 +1,14 @@
 import { readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { expect, test } from 'vitest';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { DataDirectory } from '../../src/launcher/data-directory.ts';
 
 const SHAPE = { primaries: 2, replicas: 0, port: 7000 };
 
 /** The folder of a cluster whose launcher is gone. */
 function leftFolder(): string {
-  const { path, remove } = temporaryDirectory('slotmesh-folder-');
-  onTestFinished(remove);
+  const path = testFolder();
   const directory = DataDirectory.open(path);
   directory.write(SHAPE);
   directory.makeFolder(7001);

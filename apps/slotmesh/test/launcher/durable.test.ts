@@ -1,16 +1,15 @@
 // A local cluster with durable writes, and the tool that switches them.
 
-import { afterAll, afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
-import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { endAll, Program } from '../support/program.ts';
 
-const directory = temporaryDirectory('slotmesh-durable-');
+const directory = useFolder();
 afterEach(endAll);
-afterAll(() => directory.remove());
 
-const start = (line: string) => new Program(directory.path, ...line.split(' '));
+const start = (line: string) => new Program(directory, ...line.split(' '));
 
 it('with --durable keeps its mode and its writes over a restart', async () => {
   const [port] = await freePorts(3);

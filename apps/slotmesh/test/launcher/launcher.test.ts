@@ -1,30 +1,19 @@
 // The local cluster: its options, what it keeps on the disk, and that nothing stays behind, however it ends. What it is
 // like to use is tested in local-cluster.test.ts.
 
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { freeClusterPort, freePort } from '../../../../scripts/testing/ports.ts';
 import { checkNodes, parseLauncherOptions } from '../../src/launcher/options.ts';
 import { endAll, isAlive, Program, processIds } from '../support/program.ts';
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'slotmesh-launcher-'));
+  dir = testFolder();
 });
-afterEach(async () => {
-  await endAll();
-  rmSync(dir, { recursive: true, force: true });
-});
+afterEach(endAll);
 
 /** Starts the launcher; `ready` resolves when the cluster is. */
 function launch(args: readonly string[]) {

@@ -4,14 +4,11 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { clientLibraries } from '../../../../scripts/testing/clients/cluster-clients.ts';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
-import {
-  BUS_PORT_OFFSET,
-  freePort,
-  temporaryDirectory,
-} from '../../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { BUS_PORT_OFFSET, freePort } from '../../../../scripts/testing/ports.ts';
 import {
   clusterInfo,
   clusterNodes,
@@ -47,9 +44,8 @@ async function untilServing(
 }
 
 describe('slotmesh cluster', () => {
-  const directory = temporaryDirectory('slotmesh-launcher-');
+  const directory = useFolder();
   afterEach(endAll);
-  afterAll(() => directory.remove());
 
   it('starts a cluster, stops it on Ctrl-C, finds it again, and forgets it with --reset', async () => {
     const ports = await freePorts(6);
@@ -57,7 +53,7 @@ describe('slotmesh cluster', () => {
     // Three primaries with a replica each, unless told otherwise.
     const options = ['--port', String(first), '--dir', 'c', '--proxy-port', 'no'];
 
-    const launcher = new Program(directory.path, 'cluster', ...options);
+    const launcher = new Program(directory, 'cluster', ...options);
     const { ids, pids } = await untilServing(launcher, ports);
     expect(new Set(ids).size).toBe(6);
     expect(new Set([...pids, launcher.child.pid]).size).toBe(7); // each node its own process
@@ -76,21 +72,21 @@ describe('slotmesh cluster', () => {
     expect(await launcher.end('SIGINT')).toMatchObject({ code: 0, signal: null });
     expect(pids.filter(isAlive)).toEqual([]);
 
-    const again = new Program(directory.path, 'cluster', ...options);
+    const again = new Program(directory, 'cluster', ...options);
     expect((await untilServing(again, ports)).ids).toEqual(ids);
     const later = await clientLibraries[0].connect(first);
     expect(await Promise.all(keys.map((key) => later.get(key)))).toEqual(keys);
     await later.quit();
     await again.end();
 
-    const reset = new Program(directory.path, 'cluster', ...options, '--reset');
+    const reset = new Program(directory, 'cluster', ...options, '--reset');
     const fresh = await untilServing(reset, ports);
     expect(fresh.ids.filter((id) => ids.includes(id))).toEqual([]);
 
     process.kill(fresh.pids[5], 'SIGKILL');
     await reset.complained('another terminal:\n');
     const words = /slotmesh'? (node .*)/.exec(reset.stderr)![1].match(/'.*?'|\S+/g)!;
-    const restarted = new Program(directory.path, ...words.map((word) => word.replaceAll("'", '')));
+    const restarted = new Program(directory, ...words.map((word) => word.replaceAll("'", '')));
     await expect
       .poll(() => ask(ports[5], 'CLUSTER', 'MYID'), { timeout: 60_000 })
       .toBe(fresh.ids[5]);
@@ -101,7 +97,7 @@ describe('slotmesh cluster', () => {
 
   /** Expects the launcher to end by itself, with one line that says why. */
   async function expectRefused(args: readonly string[], why: RegExp): Promise<void> {
-    const { code, signal, stderr } = await new Program(directory.path, 'cluster', ...args).ended;
+    const { code, signal, stderr } = await new Program(directory, 'cluster', ...args).ended;
     expect(signal).toBeNull();
     expect(code, stderr).toBe(1);
     expect(stderr).toMatch(why);
@@ -112,7 +108,7 @@ describe('slotmesh cluster', () => {
     const [first] = await freePorts(6);
     const stranger = createServer();
     await new Promise<void>((done) => stranger.listen(first + 1, '127.0.0.1', done));
-    const options = ['--port', String(first), '--dir', join(directory.path, 'taken')];
+    const options = ['--port', String(first), '--dir', join(directory, 'taken')];
     await expectRefused(options, new RegExp(`${first + 1}`));
     for (const port of [first, first + 2, first + 5]) {
       expect(await isFree(port, HOST)).toBe(true);
@@ -122,7 +118,7 @@ describe('slotmesh cluster', () => {
   });
 
   it('refuses a folder that cannot be one, and options that make no sense', async () => {
-    const file = join(directory.path, 'file');
+    const file = join(directory, 'file');
     writeFileSync(file, '');
     const port = String(await freePort());
     await expectRefused(['--port', port, '--dir', join(file, 'c')], /file/);

@@ -2,19 +2,19 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, it } from 'vitest';
-import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { afterEach, expect, it } from 'vitest';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freePort } from '../../../../scripts/testing/ports.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { endAll, Program } from '../support/program.ts';
 
-const directory = temporaryDirectory('slotmesh-protected-');
+const directory = useFolder();
 afterEach(endAll);
-afterAll(() => directory.remove());
 
-const run = (line: string) => new Program(directory.path, ...line.split(' ')).ended;
+const run = (line: string) => new Program(directory, ...line.split(' ')).ended;
 
 async function launch(line: string): Promise<Program> {
-  const launcher = new Program(directory.path, 'cluster', ...line.split(' '));
+  const launcher = new Program(directory, 'cluster', ...line.split(' '));
   await launcher.printed('The cluster is ready');
   return launcher;
 }
@@ -39,9 +39,9 @@ it('with --tls serves every tool, and keeps its authority over a restart', async
   ).toHaveLength(2);
   await first.end();
 
-  const authority = readFileSync(join(directory.path, 'tls/cluster-tls/ca.crt'), 'utf8');
+  const authority = readFileSync(join(directory, 'tls/cluster-tls/ca.crt'), 'utf8');
   await launch(`${line} --dashboard-port no`);
-  expect(readFileSync(join(directory.path, 'tls/cluster-tls/ca.crt'), 'utf8')).toBe(authority);
+  expect(readFileSync(join(directory, 'tls/cluster-tls/ca.crt'), 'utf8')).toBe(authority);
   expect((await run(`restore ${node} copy ${ca} --replace-keys --yes`)).code).toBe(0);
   expect((await run(`cli -p ${proxyPort} --tls ${ca} get a`)).stdout).toBe('1\n');
   expect((await run(`cli -p ${proxyPort} --tls ${ca} -n 1 exists a`)).stdout).toBe('0\n');
@@ -57,5 +57,5 @@ it('with --secret gives a backup only to a tool that has it', async () => {
   await launcher.end();
   expect((await run(`cluster ${line} --tls`)).stderr).toContain('was made without --tls');
   await launch(`${line} --replicas 0 --reset`);
-  expect(existsSync(join(directory.path, 'secret/cluster-secret'))).toBe(false);
+  expect(existsSync(join(directory, 'secret/cluster-secret'))).toBe(false);
 }, 300_000);

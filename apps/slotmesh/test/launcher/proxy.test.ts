@@ -1,25 +1,21 @@
 // The proxy in front of a local cluster.
 
-import { afterAll, afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
-import {
-  freeClusterPort,
-  freePort,
-  temporaryDirectory,
-} from '../../../../scripts/testing/ports.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freeClusterPort, freePort } from '../../../../scripts/testing/ports.ts';
 import { isFree } from '../../src/ports.ts';
 import { occupy } from '../support/occupy.ts';
 import { endAll, isAlive, Program, processIds } from '../support/program.ts';
 
-const directory = temporaryDirectory('slotmesh-proxy-');
+const directory = useFolder();
 afterEach(endAll);
-afterAll(() => directory.remove());
 
 /** Starts a cluster of one node. */
 async function launch(...args: readonly string[]) {
   const port = await freeClusterPort();
   const shape = ['--primaries', '1', '--replicas', '0', '--port', String(port), '--reset'];
-  return { port, launcher: new Program(directory.path, 'cluster', ...shape, ...args) };
+  return { port, launcher: new Program(directory, 'cluster', ...shape, ...args) };
 }
 
 it('is on the chosen port, and the cluster goes on if it crashes', async () => {

@@ -1,6 +1,7 @@
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { type Lifetime, startCluster, startServer } from '../../src/testing/index.ts';
 
 const NOW = Date.UTC(2001, 0, 1);
@@ -8,9 +9,7 @@ const HOUR_MS = 3_600_000;
 const LIBRARY = "#!lua name=one\nredis.register_function('f', function() return 1 end)";
 
 async function started<T extends Lifetime>(starting: Promise<T>): Promise<T> {
-  const servers = await starting;
-  onTestFinished(() => servers.stop());
-  return servers;
+  return forTest(await starting);
 }
 
 describe('advance', () => {

@@ -3,7 +3,8 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { runTool, temporaryDirectory } from '../../../../scripts/testing/real-redis.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { runTool } from '../../../../scripts/testing/real-redis.ts';
 
 const built = {
   module: fileURLToPath(new URL('../../dist/program/testing.js', import.meta.url)),
@@ -20,17 +21,13 @@ async function run(kind: keyof typeof built, program: string): Promise<string> {
     const { once } = await import('node:events');
     ${program}
   })()`;
-  const directory = temporaryDirectory();
-  try {
-    const env = { TMPDIR: directory.path };
-    const options = { cwd: directory.path, env, timeoutMs: 30_000 };
-    const { code, stdout, stderr } = await runTool(process.execPath, ['--eval', script], options);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(readdirSync(directory.path)).toEqual([]);
-    return stdout;
-  } finally {
-    await directory.remove();
-  }
+  const directory = testFolder();
+  const env = { TMPDIR: directory };
+  const options = { cwd: directory, env, timeoutMs: 30_000 };
+  const { code, stdout, stderr } = await runTool(process.execPath, ['--eval', script], options);
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  expect(readdirSync(directory)).toEqual([]);
+  return stdout;
 }
 
 describe.each(['module', 'commonjs'] as const)('as %s', (kind) => {

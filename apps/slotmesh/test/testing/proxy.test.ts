@@ -3,15 +3,14 @@ import { connect } from 'node:net';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { type ClusterOptions, type ProxyOptions, startCluster } from '../../src/testing/index.ts';
 
 /** One key for each of three primaries. */
 const DATA = { a: '1', b: '2', c: '3' };
 
 async function start(proxy: true | ProxyOptions, options: ClusterOptions = {}) {
-  const cluster = await startCluster({ data: DATA, ...options, proxy });
-  onTestFinished(() => cluster.stop());
-  return cluster;
+  return forTest(await startCluster({ data: DATA, ...options, proxy }));
 }
 
 async function clientOf(url: string) {

@@ -1,19 +1,12 @@
 import { Cluster } from 'ioredis';
 import { createCluster } from 'redis';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { type ClusterOptions, startCluster, type TestCluster } from '../../src/testing/index.ts';
 
-const clusters: TestCluster[] = [];
-
 async function start(options?: ClusterOptions): Promise<TestCluster> {
-  const cluster = await startCluster(options);
-  clusters.push(cluster);
-  return cluster;
+  return forTest(await startCluster(options));
 }
-
-afterEach(async () => {
-  await Promise.all(clusters.splice(0).map((cluster) => cluster.stop()));
-});
 
 /** One key for each of three primaries. */
 const DATA = { a: '1', b: '2', c: '3' };

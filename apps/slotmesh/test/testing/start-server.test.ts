@@ -2,21 +2,14 @@ import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { Redis as Valkey } from 'iovalkey';
 import { createClient } from 'redis';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { runTool } from '../../../../scripts/testing/real-redis.ts';
 import { type ServerOptions, startServer, type TestServer } from '../../src/testing/index.ts';
 
-const servers: TestServer[] = [];
-
 async function start(options?: ServerOptions): Promise<TestServer> {
-  const server = await startServer(options);
-  servers.push(server);
-  return server;
+  return forTest(await startServer(options));
 }
-
-afterEach(async () => {
-  await Promise.all(servers.splice(0).map((server) => server.stop()));
-});
 
 describe('startServer', () => {
   it('serves several clients at its port, each server its own', async () => {

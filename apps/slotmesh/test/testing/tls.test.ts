@@ -1,6 +1,7 @@
 import { Cluster, Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { expect, it, onTestFinished } from 'vitest';
+import { forTest } from '../../../../scripts/testing/lifetimes.ts';
 import { startCluster, startServer } from '../../src/testing/index.ts';
 
 it('serves a cluster and its proxy with TLS, also after a failover', async () => {
@@ -24,13 +25,12 @@ it('serves a cluster and its proxy with TLS, also after a failover', async () =>
 });
 
 it('serves only clients of a single server that speak TLS and trust its authority', async () => {
-  const server = await startServer({ tls: true, config: { requirepass: 'secret' } });
-  onTestFinished(() => server.stop());
+  const server = forTest(await startServer({ tls: true, config: { requirepass: 'secret' } }));
   expect(server.url).toBe(`rediss://:secret@127.0.0.1:${server.port}`);
   const ping = (url: string, options = {}) => {
-    const client = new Redis(url, { retryStrategy: () => null, ...options });
-    onTestFinished(() => client.disconnect());
-    return client.on('error', () => undefined).ping();
+    return forTest(new Redis(url, { retryStrategy: () => null, ...options }))
+      .on('error', () => undefined)
+      .ping();
   };
   expect(await ping(server.url, { tls: server.tls })).toBe('PONG');
   await expect(ping(server.url)).rejects.toThrow();

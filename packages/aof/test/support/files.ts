@@ -1,7 +1,8 @@
 // Files as strings with a character per byte: made, cut into chunks, read and checked.
 
 import { readFileSync } from 'node:fs';
-import { type Arguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
+import { encodeCommand } from '@slotmesh/resp';
+import { argumentsOf } from '../../../../scripts/testing/resp.ts';
 import {
   AofCheck,
   AofReader,
@@ -33,13 +34,6 @@ export function resp(...commands: readonly Command[]): string {
   return commands.map((one) => textOf(encodeCommand(wordsOf(one).map(bytesOf)))).join('');
 }
 
-function argumentsOf(command: Command): Arguments {
-  const decoder = new CommandDecoder();
-  decoder.push(bytesOf(resp(command)));
-  decoder.next();
-  return decoder;
-}
-
 /** A file that is written as a server does it. */
 export class SealedFile {
   text: string;
@@ -53,7 +47,8 @@ export class SealedFile {
   }
 
   add(...commands: readonly Command[]): this {
-    for (const command of commands) this.writer.command(0, argumentsOf(command));
+    for (const command of commands)
+      this.writer.command(0, argumentsOf(wordsOf(command).map(bytesOf)));
     return this;
   }
 

@@ -3,13 +3,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import {
   describeWithRedis,
   describeWithReference,
   type RedisServer,
   startRedis,
   startReference,
-  temporaryDirectory,
 } from '../../../../scripts/testing/real-redis.ts';
 import { fill, keysOf, LARGE, SMALL } from '../../../rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../rdb/test/support/redis.ts';
@@ -107,14 +107,13 @@ function withBothServers(): void {
     const chunks: Uint8Array[] = [];
     while (writer.step(10)) while (writer.length > 0) chunks.push(writer.take());
     while (writer.length > 0) chunks.push(writer.take());
-    const folder = temporaryDirectory('slotmesh-collections-');
-    writeFileSync(join(folder.path, 'dump.rdb'), Buffer.concat(chunks));
-    const other = await startRedis({ dir: folder.path, args: ['--enable-debug-command', 'yes'] });
+    const folder = testFolder();
+    writeFileSync(join(folder, 'dump.rdb'), Buffer.concat(chunks));
+    const other = await startRedis({ dir: folder, args: ['--enable-debug-command', 'yes'] });
     const there = await RedisClient.open(other.port);
     expect(await there.text('DEBUG', 'DIGEST')).toBe(digest);
     there.close();
     await other.stop();
-    await folder.remove();
   });
 
   test('DEBUG RELOAD changes nothing', async () => {

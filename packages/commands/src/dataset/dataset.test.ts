@@ -14,12 +14,13 @@ import { RdbError, RdbWriter } from '@slotmesh/rdb';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import {
   describeWithRedis,
   runRedisCli,
   startRedis,
-  temporaryDirectory,
 } from '../../../../scripts/testing/real-redis.ts';
+import { thrownBy } from '../../../../scripts/testing/thrown.ts';
 import { TestNode } from '../../test/support/test-node.ts';
 import { DatasetError, DatasetLoader, DatasetWriter } from '../index.ts';
 
@@ -322,15 +323,15 @@ describe('what cannot be loaded leaves nothing behind', () => {
       nowMs: NOW,
       keepsExpired: false,
     });
-    const error = thrown(() => {
+    const error = thrownBy(Error, () => {
       loader.push(file);
       loader.end();
     });
     expect(into.databases.every((database) => database.size === 0)).toBe(true);
     while (into.reclaim(1000) > 0);
     expect(into.collections.blocks.arena.usedBytes).toBe(0);
-    expect(thrown(() => loader.push(file))).toBe(error);
-    expect(thrown(() => loader.end())).toBe(error);
+    expect(thrownBy(Error, () => loader.push(file))).toBe(error);
+    expect(thrownBy(Error, () => loader.end())).toBe(error);
     return error;
   }
 
@@ -378,7 +379,7 @@ describe('what cannot be loaded leaves nothing behind', () => {
     set(into, 3, 'k', 'v');
     const options = { bySlot: false, nowMs: NOW, keepsExpired: false };
     expect(
-      thrown(() => new DatasetLoader(into.databases, into.collections, options)),
+      thrownBy(Error, () => new DatasetLoader(into.databases, into.collections, options)),
     ).toMatchObject({
       code: 'NOT_EMPTY',
     });
@@ -393,7 +394,7 @@ describe('what cannot be loaded leaves nothing behind', () => {
     expect(loader.loadedCount).toBeGreaterThan(0);
     loader.abort();
     expect(Object.keys(content(into))).toEqual([]);
-    expect(thrown(() => loader.push(key))).toBeInstanceOf(Error);
+    expect(thrownBy(Error, () => loader.push(key))).toBeInstanceOf(Error);
   });
 
   test('what follows the file is given back', () => {
@@ -442,9 +443,9 @@ describeWithRedis('with redis-server', () => {
         expireAtMs,
       );
     }
-    const folder = temporaryDirectory('slotmesh-dataset-');
-    writeFileSync(join(folder.path, 'dump.rdb'), written(from, { aux: [['redis-ver', '7.0.15']] }));
-    const server = await startRedis({ dir: folder.path, args: ['--enable-debug-command', 'yes'] });
+    const folder = testFolder();
+    writeFileSync(join(folder, 'dump.rdb'), written(from, { aux: [['redis-ver', '7.0.15']] }));
+    const server = await startRedis({ dir: folder, args: ['--enable-debug-command', 'yes'] });
     const node = new TestNode({ debug: 'yes' });
     node.nowMs = Date.now();
     load(node.keyspace, written(from));
@@ -457,21 +458,11 @@ describeWithRedis('with redis-server', () => {
     await RespConnection.with(server.port, (client) => client.call('SAVE'));
     const into = new TestNode({ debug: 'yes' });
     into.nowMs = Date.now();
-    load(into.keyspace, Uint8Array.from(readFileSync(join(folder.path, 'dump.rdb'))));
+    load(into.keyspace, Uint8Array.from(readFileSync(join(folder, 'dump.rdb'))));
     const digest = into.connect().run('DEBUG', 'DIGEST');
     expect(digest).toBe(`+${await ask('DEBUG', 'DIGEST')}\r\n`);
     expect(content(into.keyspace)['0/added']).toBe(`12345678901 @${NO_EXPIRY}`);
 
     await server.stop();
-    await folder.remove();
   });
 });
-
-function thrown(act: () => unknown): unknown {
-  try {
-    act();
-  } catch (error) {
-    return error;
-  }
-  throw new Error('nothing was thrown');
-}

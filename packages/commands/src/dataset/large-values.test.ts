@@ -3,11 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import {
-  describeWithRedis,
-  startRedis,
-  temporaryDirectory,
-} from '../../../../scripts/testing/real-redis.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { describeWithRedis, startRedis } from '../../../../scripts/testing/real-redis.ts';
 import { randomOf } from '../../../rdb/test/support/bytes.ts';
 import { RedisClient } from '../../../rdb/test/support/redis.ts';
 import { type TestClient, TestNode } from '../../test/support/test-node.ts';
@@ -219,17 +216,13 @@ test('a stream that is given up among its groups leaves no memory behind', () =>
 describeWithRedis('redis-server', () => {
   test('loads strings and elements of a list that were written in slices', async () => {
     const { node } = nodeWith(['SET string L', 'RPUSH list a L b']);
-    const directory = temporaryDirectory('slotmesh-large-values-');
-    try {
-      writeFileSync(join(directory.path, 'dump.rdb'), finish(open(node, true))[0]);
-      const server = await startRedis(['--dir', directory.path]);
-      const real = await RedisClient.open(server.port);
-      const replies = [await real.text('GET', 'string'), await real.text('LRANGE', 'list', 0, -1)];
-      real.close();
-      await server.stop();
-      expect(replies).toEqual([LONG, ['a', LONG, 'b']]);
-    } finally {
-      await directory.remove();
-    }
+    const directory = testFolder();
+    writeFileSync(join(directory, 'dump.rdb'), finish(open(node, true))[0]);
+    const server = await startRedis(['--dir', directory]);
+    const real = await RedisClient.open(server.port);
+    const replies = [await real.text('GET', 'string'), await real.text('LRANGE', 'list', 0, -1)];
+    real.close();
+    await server.stop();
+    expect(replies).toEqual([LONG, ['a', LONG, 'b']]);
   });
 });

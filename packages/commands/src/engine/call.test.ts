@@ -1,7 +1,7 @@
 // Commands that run inside one another: an inner command neither sees nor changes the state of the outer one.
 
-import { type Arguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { describe, expect, test } from 'vitest';
+import { argumentsOf } from '../../../../scripts/testing/resp.ts';
 import { testCluster } from '../../test/support/cluster-node.ts';
 import { replicating } from '../../test/support/replicating.ts';
 import { type TestCommandSpec, withCommands } from '../../test/support/test-commands.ts';
@@ -11,13 +11,6 @@ import type { CommandContext } from './context.ts';
 
 const FAILED =
   '-ERR internal error: the command has failed and has changed nothing. The log of the server says more.\r\n';
-
-function argumentsOf(words: readonly string[]): Arguments {
-  const decoder = new CommandDecoder();
-  decoder.push(encodeCommand(words));
-  decoder.next();
-  return decoder;
-}
 
 /** Runs a command inside another one, as EXEC and scripts do. */
 function callInside(context: CommandContext, line: string, session = context.session): void {

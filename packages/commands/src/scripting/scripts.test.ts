@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import {
+  describeOnReference,
   describeWithReference,
   startReference,
-  useServer,
 } from '../../../../scripts/testing/real-redis.ts';
 import { grownCommands } from '../../test/support/corpus.ts';
 import { SCRIPT_COMMANDS, STATES } from '../../test/support/script-commands.ts';
@@ -13,6 +13,7 @@ import { TestNode } from '../../test/support/test-node.ts';
 import { TestReplication } from '../../test/support/test-replication.ts';
 import {
   differences,
+  differing,
   ourReplies,
   realReplies,
   type TestCommand,
@@ -29,9 +30,7 @@ function isStable(command: TestCommand): boolean {
   );
 }
 
-describeWithReference('scripts answer as on Valkey', () => {
-  const server = useServer(startReference);
-
+describeOnReference('scripts answer as on Valkey', (server) => {
   for (const protocol of [2, 3]) {
     const first: TestCommand[] = [['HELLO', String(protocol)], ['FLUSHALL']];
     test(`grown commands, RESP${protocol}`, async () => {
@@ -41,18 +40,14 @@ describeWithReference('scripts answer as on Valkey', () => {
         const all = [...first, ...grown.map((command) => ['EVAL', run, '0', ...command])];
         const node = new TestNode();
         node.nowMs = Date.now();
-        const theirs = await realReplies(server.port, all);
-        const found = differences(all, ourReplies(node, all), theirs);
-        expect(found.join('\n'), `seed ${seed}`).toBe('');
+        expect(await differing(server.port, all, node), `seed ${seed}`).toBe('');
       }
     });
 
     for (const [name, commands] of Object.entries(SCRIPT_COMMANDS)) {
       test(`${name}, RESP${protocol}`, async () => {
         const all = [...first, ...commands];
-        const theirs = await realReplies(server.port, all);
-        const found = differences(all, ourReplies(new TestNode(), all), theirs);
-        expect(found.join('\n')).toBe('');
+        expect(await differing(server.port, all)).toBe('');
       });
     }
   }
@@ -62,8 +57,7 @@ describeWithReference('scripts answer as on Valkey', () => {
     const node = new TestNode({ replication });
     replication.onChange = () => node.processor.stateChanged();
     node.config.set('min-replicas-to-write', '0').set('replica-serve-stale-data', 'yes');
-    const theirs = await realReplies(server.port, STATES);
-    expect(differences(STATES, ourReplies(node, STATES), theirs).join('\n')).toBe('');
+    expect(await differing(server.port, STATES, node)).toBe('');
   });
 });
 

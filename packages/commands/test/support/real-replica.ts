@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { expect, vi } from 'vitest';
-import { type StreamCommand, wordsOf } from './test-replication.ts';
+import { wordsOf } from '../../../../scripts/testing/resp.ts';
+import type { StreamCommand } from './test-replication.ts';
 import { realReplies } from './transcript.ts';
 
 /** Without keys. A checksum of zero is not checked. */

@@ -3,7 +3,8 @@
 
 import { connect, type Socket } from 'node:net';
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
-import { type StreamCommand, wordsOf } from './test-replication.ts';
+import { wordsOf } from '../../../../scripts/testing/resp.ts';
+import type { StreamCommand } from './test-replication.ts';
 import type { TestCommand } from './transcript.ts';
 
 /** Which client sends which commands at once. */

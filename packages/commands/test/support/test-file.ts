@@ -1,11 +1,12 @@
 // An append-only file that remembers what it is fed, and a node that has one.
 
 import { CommandArguments, CommandDecoder, encodeCommands } from '@slotmesh/resp';
+import { wordsOf } from '../../../../scripts/testing/resp.ts';
 import type { AppendOnlyFacts, AppendOnlyPort, ReplicationFeed } from '../../src/index.ts';
 import { NO_APPEND_ONLY_FACTS } from '../../src/ports/append-only-port.ts';
 import { type Replicating, replicating } from './replicating.ts';
 import type { TestNode } from './test-node.ts';
-import { lineOf, type StreamCommand, wordsOf } from './test-replication.ts';
+import { lineOf, type StreamCommand } from './test-replication.ts';
 
 export class TestFile implements AppendOnlyPort {
   readonly commands: StreamCommand[] = [];

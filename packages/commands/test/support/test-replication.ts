@@ -1,6 +1,7 @@
 // Replication and persistence as a test wants them: a feed that remembers, and facts to set.
 
 import type { Arguments } from '@slotmesh/resp';
+import { wordsOf } from '../../../../scripts/testing/resp.ts';
 import type {
   PersistencePort,
   ReplicationFacts,
@@ -13,12 +14,6 @@ import type {
 export interface StreamCommand {
   readonly database: number;
   readonly words: readonly string[];
-}
-
-export function wordsOf(args: Arguments): string[] {
-  return Array.from({ length: args.count }, (_, i) =>
-    Buffer.from(args.buffer.subarray(args.starts[i], args.ends[i])).toString('latin1'),
-  );
 }
 
 export function lineOf({ database, words }: StreamCommand): string {

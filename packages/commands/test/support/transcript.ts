@@ -6,8 +6,9 @@
 import { connect } from 'node:net';
 import { RdbType } from '@slotmesh/rdb';
 import { encodeCommand } from '@slotmesh/resp';
+import { textOf } from '../../../../scripts/testing/bytes.ts';
 import { partMessages } from '../../../../scripts/testing/scenes/messages.ts';
-import type { TestNode } from './test-node.ts';
+import { TestNode } from './test-node.ts';
 
 const UNORDERED = /^(smembers|sinter|sunion|sdiff|sscan|hgetall|hkeys|hvals|hscan)$/;
 const SCORES = /^(b?z|geo)/i;
@@ -108,7 +109,7 @@ export function differences(
 ): string[] {
   const found: string[] = [];
   commands.forEach((command, i) => {
-    const line = command.map((word) => (typeof word === 'string' ? word : text(word))).join(' ');
+    const line = command.map((word) => (typeof word === 'string' ? word : textOf(word))).join(' ');
     if (normal(line, ours[i]) === normal(line, theirs[i])) return;
     if (isSameFarTime(line, ours[i], theirs[i])) return;
     found.push(`${line}\n   ours: ${show(ours[i])}\n   real: ${show(theirs[i])}`);
@@ -182,10 +183,16 @@ function isNear(time: number): boolean {
   return [time, time * 1000].some((ms) => Math.abs(ms - nowMs) < 10 * 24 * 3600 * 1000);
 }
 
-function text(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString('latin1');
-}
-
 function show(reply: string | undefined): string {
   return reply === undefined ? '(none)' : JSON.stringify(reply.slice(0, 400));
+}
+
+/** Runs the commands on a real server and on a node. Returns the replies that differ. */
+export async function differing(
+  port: number,
+  commands: readonly TestCommand[],
+  node: TestNode = new TestNode(),
+): Promise<string> {
+  const theirs = await realReplies(port, commands);
+  return differences(commands, ourReplies(node, commands), theirs).join('\n');
 }

@@ -1,11 +1,7 @@
 // The Lua of redis-server as the judge: calls of library functions whose results, or errors, are compared as text.
 
 import { expect } from 'vitest';
-import {
-  type RedisServer,
-  runRedisCli,
-  startReference,
-} from '../../../../scripts/testing/real-redis.ts';
+import { type RedisServer, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
 import {
   LuaError,
   type LuaFunction,
@@ -76,16 +72,8 @@ return table.concat(answers, '\\n')
 export class RealLua {
   readonly #server: RedisServer;
 
-  private constructor(server: RedisServer) {
+  constructor(server: RedisServer) {
     this.#server = server;
-  }
-
-  static async start(): Promise<RealLua> {
-    return new RealLua(await startReference());
-  }
-
-  stop(): Promise<void> {
-    return this.#server.stop('SIGKILL');
   }
 
   /** Makes all calls on both sides and expects the same results and errors. */

@@ -1,6 +1,6 @@
-import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { argumentsOf } from '../../../../scripts/testing/resp.ts';
 import { KeyBatchError, KeyBatchReader, KeyBatchWriter } from '../../src/index.ts';
 
 type Entry =
@@ -48,9 +48,7 @@ function written(all: readonly Entry[], sizeBytes: number): Uint8Array {
       continue;
     }
     if ('command' in entry) {
-      const command = new CommandDecoder();
-      command.push(encodeCommand(entry.command));
-      command.next();
+      const command = argumentsOf(entry.command);
       // As parts of a batch are kept until they are sent.
       const part = new KeyBatchWriter(0);
       part.addCommand(command);

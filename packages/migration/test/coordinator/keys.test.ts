@@ -3,6 +3,7 @@
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { ReplyError } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
+import { thrownBy } from '../../../../scripts/testing/thrown.ts';
 import { MigrationCoordinator, MigrationError, type MigrationErrorCode } from '../../src/index.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
@@ -19,15 +20,8 @@ function clusterWithKeys(): FakeCluster {
 const coordinator = (options: { readonly replaceKeys?: boolean } = {}) =>
   new MigrationCoordinator({ seeds: SEEDS, keysPerMigrate: 2, ...options });
 
-function failureOf(cluster: FakeCluster): MigrationError {
-  try {
-    cluster.run(coordinator().move(MOVE));
-  } catch (error) {
-    if (error instanceof MigrationError) return error;
-    throw error;
-  }
-  throw new Error('the migration has not failed');
-}
+const failureOf = (cluster: FakeCluster) =>
+  thrownBy(MigrationError, () => cluster.run(coordinator().move(MOVE)));
 
 describe('a key that both nodes have', () => {
   it('moves if the values are the same', () => {

@@ -1,14 +1,9 @@
 // Converts bytes and values to forms that tests can compare.
 
+import { bytesOf, textOf } from '../../../../scripts/testing/bytes.ts';
 import type { RdbStreamId, RdbValue } from '../../src/index.ts';
 
-export function bytesOf(text: string): Uint8Array {
-  return Uint8Array.from(Buffer.from(text, 'latin1'));
-}
-
-export function textOf(bytes: Uint8Array, start = 0, end: number = bytes.length): string {
-  return Buffer.from(bytes.subarray(start, end)).toString('latin1');
-}
+export { bytesOf, textOf };
 
 export function concat(...parts: readonly (Uint8Array | readonly number[])[]): Uint8Array {
   return Uint8Array.from(Buffer.concat(parts.map((part) => Uint8Array.from(part))));

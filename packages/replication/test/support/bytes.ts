@@ -26,10 +26,3 @@ export function commandArguments(...words: readonly (string | Uint8Array)[]): Ar
   });
   return args;
 }
-
-/** The words of a command as text. */
-export function argumentWords(args: Arguments): string[] {
-  return Array.from({ length: args.count }, (_, i) =>
-    text(args.buffer.subarray(args.starts[i], args.ends[i])),
-  );
-}

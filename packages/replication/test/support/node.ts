@@ -3,6 +3,7 @@
 
 import { seededRandom } from '@slotmesh/machine';
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
+import { wordsOf } from '../../../../scripts/testing/resp.ts';
 import {
   PrimaryStream,
   type ReplicationNotice,
@@ -14,7 +15,7 @@ import {
   type ReplicationEffect,
   type ReplicationInput,
 } from '../../src/internal/index.ts';
-import { argumentWords, bytes, commandArguments, text } from './bytes.ts';
+import { bytes, commandArguments, text } from './bytes.ts';
 
 /** What the node does outside of itself. */
 export interface Surroundings {
@@ -168,7 +169,7 @@ export class TestNode {
     if (this.machine.isReplicaClient(client)) this.step({ kind: 'clientActive', client });
     decoder.push(data);
     while (decoder.next()) {
-      const name = argumentWords(decoder)[0].toUpperCase();
+      const name = wordsOf(decoder)[0].toUpperCase();
       if (name === 'PING') this.surroundings.send(this, client, bytes('+PONG\r\n'), false);
       else if (name === 'AUTH') this.surroundings.send(this, client, bytes('+OK\r\n'), false);
       else this.step({ kind: 'command', client, remoteHost: 'node', args: decoder });
@@ -314,7 +315,7 @@ export class TestNode {
     const stream = this.#stream;
     stream.push(data);
     while (stream.next()) {
-      this.#execute(argumentWords(stream.args));
+      this.#execute(wordsOf(stream.args));
       const count = stream.takeApplied();
       if (count === 0) continue;
       this.machine.applied(count, this.#db);

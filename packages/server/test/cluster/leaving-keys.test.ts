@@ -7,12 +7,6 @@ import { Talk } from '../support/talk.ts';
 const [KEY, MISSING] = [keyOf(0, 0), keyOf(0, 1)];
 const ELSEWHERE = keyOf(1, 0);
 
-function replicaOf(moving: Moving, primary: number): number {
-  return moving.cluster.nodes.findIndex((_, node) =>
-    String(moving.call(node, 'CLUSTER', 'NODES')).includes(`myself,slave ${moving.id(primary)}`),
-  );
-}
-
 /** One client of each kind that depends on slot 0 at a node. Returns what they have noticed since. */
 function dependOn({ cluster }: Moving, node: number): () => Record<string, unknown> {
   const talk = (...commands: string[]): Talk => {
@@ -85,7 +79,7 @@ const LEAVING: Readonly<Record<string, (moving: Moving) => void>> = {
 describe('all clients of a slot are notified', () => {
   it.each(Object.entries(LEAVING))('at a primary and its replica after %s', (_name, leave) => {
     const moving = start();
-    const noticed = [SOURCE, replicaOf(moving, SOURCE)].map((node) => dependOn(moving, node));
+    const noticed = [SOURCE, moving.replicaOf(SOURCE)].map((node) => dependOn(moving, node));
     const bystander = new Talk(moving.cluster, SOURCE);
     bystander.say('HELLO 3', 'CLIENT TRACKING ON', `GET ${ELSEWHERE}`, `WATCH ${ELSEWHERE}`);
     leave(moving);
@@ -102,7 +96,7 @@ describe('all clients of a slot are notified', () => {
 
   it.each(['REPLICATE', 'RESET'])('at a replica after CLUSTER %s', (word) => {
     const moving = start();
-    const replica = replicaOf(moving, SOURCE);
+    const replica = moving.replicaOf(SOURCE);
     const noticed = dependOn(moving, replica);
     const args = word === 'RESET' ? [] : [moving.id(OTHER)];
     expect(moving.call(replica, 'CLUSTER', word, ...args)).toBe('OK');
@@ -134,7 +128,7 @@ it('FLUSHSLOT concerns the keys that existed', () => {
 
 it('a former primary goes on invalidating from the stream of its successor', () => {
   const moving = start();
-  const replica = replicaOf(moving, SOURCE);
+  const replica = moving.replicaOf(SOURCE);
   const reader = new Talk(moving.cluster, SOURCE);
   reader.say('HELLO 3', 'CLIENT TRACKING ON', `GET ${KEY}`);
   expect(moving.call(replica, 'CLUSTER', 'FAILOVER')).toBe('OK');
@@ -146,7 +140,7 @@ it('a former primary goes on invalidating from the stream of its successor', () 
 it('a full synchronization may bring any key', () => {
   const moving = start();
   const { cluster } = moving;
-  const replica = replicaOf(moving, SOURCE);
+  const replica = moving.replicaOf(SOURCE);
   const noticed = dependOn(moving, replica);
   new Talk(cluster, SOURCE).say(
     'MULTI',

@@ -295,9 +295,7 @@ describe('while a slot is handed over as a whole', () => {
 
 it('a script on a replica is redirected only while it has had no effect', () => {
   const scene = new Scene(1);
-  const replica = scene.cluster.nodes.findIndex((_, node) =>
-    String(scene.call(node, 'CLUSTER', 'NODES')).includes(`myself,slave ${scene.id(SOURCE)}`),
-  );
+  const replica = scene.replicaOf(SOURCE);
   const client = scene.talk(replica);
   client.say('READONLY');
   expect(

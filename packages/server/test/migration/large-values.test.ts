@@ -13,12 +13,6 @@ function lowerLimits(moving: Moving): void {
   }
 }
 
-function replicaOfTarget(moving: Moving): number {
-  return moving.cluster.nodes.findIndex((_, node) =>
-    String(moving.call(node, 'CLUSTER', 'NODES')).includes(`myself,slave ${moving.id(TARGET)}`),
-  );
-}
-
 function fill(moving: Moving, count: number): void {
   const script = `for i = 1, ${count} do redis.call('SET', KEYS[1] .. i, i) end`;
   expect(moving.call(SOURCE, 'EVAL', script, '1', KEY)).toBeNull();
@@ -45,7 +39,7 @@ describe('values above proto-max-bulk-len', () => {
     expect(moving.until('success', 'failed')).toMatchObject({ state: 'success' });
     expect(breaks).toBeGreaterThanOrEqual(2);
     moving.cluster.advance(100);
-    for (const node of [TARGET, replicaOfTarget(moving)]) {
+    for (const node of [TARGET, moving.replicaOf(TARGET)]) {
       expect(moving.call(node, 'DEBUG', 'DIGEST-VALUE', ...keys)).toEqual(digests);
     }
     expect(moving.call(TARGET, 'PEXPIRETIME', keys[0])).toBe(4102444800000);
@@ -71,7 +65,7 @@ it('deletes the many keys of a failed import in slices, and takes the slot again
   fill(moving, count);
   const keysAt = (node: number) =>
     moving.cluster.nodes[node].server.keyspace.databases[0].countInSlot(0);
-  const replica = replicaOfTarget(moving);
+  const replica = moving.replicaOf(TARGET);
   moving.call(SOURCE, 'DEBUG', 'SLOTMIGRATION', 'PREVENT-PAUSE', '1');
   moving.migrate(0);
   moving.until('waiting-to-pause');

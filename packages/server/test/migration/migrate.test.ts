@@ -2,19 +2,13 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type MemoryClient, MemoryCluster } from '@slotmesh/memory-host';
-import { type Reply, ReplyError } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
+import { plain } from '../support/moving.ts';
 
 /** Keys of one slot, which node 0 serves. */
 const [KEY, OTHER, THIRD] = ['{b}1', '{b}2', '{b}3'];
 const SLOT = keySlot(new TextEncoder().encode(KEY));
 const [SOURCE, TARGET] = [0, 1];
-
-function plain(reply: Reply | undefined): unknown {
-  if (reply instanceof Uint8Array) return new TextDecoder().decode(reply);
-  if (reply instanceof ReplyError) return `-${reply.message}`;
-  return Array.isArray(reply) ? reply.map(plain) : reply;
-}
 
 class Moving {
   readonly cluster: MemoryCluster;

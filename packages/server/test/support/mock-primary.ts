@@ -3,6 +3,7 @@
 import { VirtualProcess } from '@slotmesh/memory-host';
 import { RdbWriter } from '@slotmesh/rdb';
 import { CommandDecoder, encodeCommands } from '@slotmesh/resp';
+import { wordsOf } from '../../../../scripts/testing/resp.ts';
 import type { Connection } from '../../src/runtime/host.ts';
 import { LoneServer } from './lone-server.ts';
 
@@ -70,12 +71,7 @@ export class MockPrimary {
       onData: (chunk: Uint8Array): void => {
         decoder.push(chunk.slice());
         while (decoder.next()) {
-          const { buffer, starts, ends, count } = decoder;
-          const word = (i: number) => Buffer.from(buffer.subarray(starts[i], ends[i])).toString();
-          this.#answer(
-            connection,
-            Array.from({ length: count }, (_, i) => word(i)),
-          );
+          this.#answer(connection, wordsOf(decoder));
         }
       },
       onClosed: (): void => {

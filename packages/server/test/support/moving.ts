@@ -34,6 +34,12 @@ export class Moving {
     return plain(this.cluster.call(node, ...args));
   }
 
+  replicaOf(primary: number): number {
+    return this.cluster.nodes.findIndex((_, node) =>
+      String(this.call(node, 'CLUSTER', 'NODES')).includes(`myself,slave ${this.id(primary)}`),
+    );
+  }
+
   id(node: number): string {
     return String(this.call(node, 'CLUSTER', 'MYID'));
   }

@@ -1,21 +1,17 @@
 // The program as it is started: what it prints, and its exit codes. It must have been built.
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { decode } from '@msgpack/msgpack';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 
 const program = fileURLToPath(new URL('../../dist/cli/program/main.js', import.meta.url));
 const MB = 1 << 20;
 
-let directory: string;
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'slotmesh-simulate-'));
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = useFolder();
 
 function simulate(
   line: string,

@@ -5,6 +5,7 @@ import type { BusHeader, BusMessage, PingExtension } from '@slotmesh/cluster-bus
 import type { ClusterInput, ClusterNotice } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { LinkId, NodeAddress } from '@slotmesh/topology';
+import { bareHeader } from '../../../cluster-bus/test/frames.ts';
 
 export const ID_A = 'a'.repeat(40);
 export const ID_B = 'b'.repeat(40);
@@ -14,18 +15,12 @@ const link = 14 as LinkId;
 const address: NodeAddress = { host: '10.0.0.2', port: 7001, altPort: 0, busPort: 17001 };
 
 export const HEADER: Required<BusHeader> = {
+  ...bareHeader,
   sender: ID_A,
   currentEpoch: 7,
   configEpoch: 2 ** 40,
   offset: 123_456,
   slots: SlotSet.parse('0-5460'),
-  replicaOf: null,
-  host: '',
-  port: 7000,
-  altPort: 0,
-  busPort: 17000,
-  flags: 1,
-  clusterState: 'ok',
   messageFlags: 4,
 };
 

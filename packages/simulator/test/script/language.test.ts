@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { thrownBy } from '../../../../scripts/testing/thrown.ts';
 import type { Invariant } from '../../src/index.ts';
 import { REGISTRY } from '../../src/index.ts';
 import { WORLD_SETTINGS } from '../../src/script/commands/world.ts';
@@ -13,15 +14,8 @@ import { describeDifferences, runScript } from '../../src/script/runner.ts';
 import { COMMANDS, parseScript } from '../../src/script/script.ts';
 import { EVENT_KINDS } from '../../src/script/transcript.ts';
 
-function errorOf(script: string, play: (script: string) => unknown): ScriptError {
-  try {
-    play(script);
-  } catch (error) {
-    if (error instanceof ScriptError) return error;
-    throw error;
-  }
-  throw new Error('no error');
-}
+const errorOf = (script: string, play: (script: string) => unknown) =>
+  thrownBy(ScriptError, () => play(script));
 
 describe('reading', () => {
   test.each([

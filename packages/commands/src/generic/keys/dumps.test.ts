@@ -1,12 +1,9 @@
 // DUMP, RESTORE and RESTORE-ASKING against redis-server, and what they do here alone.
 
-import { Crc64, dumpPayload, parseDumpPayload } from '@slotmesh/rdb';
+import { dumpPayload, parseDumpPayload } from '@slotmesh/rdb';
 import { describe, expect, test } from 'vitest';
-import {
-  describeWithRedis,
-  startRedis,
-  useServer,
-} from '../../../../../scripts/testing/real-redis.ts';
+import { describeOnRedis } from '../../../../../scripts/testing/real-redis.ts';
+import { payloadOf as sealed } from '../../../../rdb/test/support/handmade.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
 import {
   differences,
@@ -22,13 +19,7 @@ const stringOf = (text: string): Uint8Array => {
 };
 
 /** Any bytes with a version and a checksum that is right. */
-function payloadOf(body: readonly number[], version = 10): Uint8Array {
-  const payload = Uint8Array.from([...body, version, 0, ...new Uint8Array(8)]);
-  const crc = new Crc64();
-  crc.update(payload, 0, payload.length - 8);
-  crc.writeTo(payload, payload.length - 8);
-  return payload;
-}
+const payloadOf = (body: number[], version = 10) => sealed(Uint8Array.from(body), version);
 
 const GOOD = stringOf('good');
 const BAD_CHECKSUM = GOOD.slice();
@@ -134,9 +125,7 @@ const COMMANDS: readonly TestCommand[] = [
   ['EXEC'],
 ];
 
-describeWithRedis('replies of DUMP and RESTORE equal those of redis-server', () => {
-  const server = useServer(startRedis);
-
+describeOnRedis('replies of DUMP and RESTORE equal those of redis-server', (server) => {
   for (const protocol of ['2', '3']) {
     test(`RESP${protocol}`, async () => {
       const commands: TestCommand[] = [['HELLO', protocol], ['FLUSHALL'], ...COMMANDS];

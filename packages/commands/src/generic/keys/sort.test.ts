@@ -2,21 +2,11 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../../../scripts/testing/real-redis.ts';
 import { testCluster } from '../../../test/support/cluster-node.ts';
 import { lines, numbersFrom } from '../../../test/support/corpus.ts';
-import { TestNode } from '../../../test/support/test-node.ts';
 import { TestReplication } from '../../../test/support/test-replication.ts';
-import {
-  differences,
-  ourReplies,
-  realReplies,
-  type TestCommand,
-} from '../../../test/support/transcript.ts';
+import { differing, type TestCommand } from '../../../test/support/transcript.ts';
 
 const SETUP = `
   RPUSH l 3 1 2 10 -1 2.5 1
@@ -143,13 +133,10 @@ function manyNumbers(): TestCommand[] {
   return commands;
 }
 
-describeWithReference('SORT against Valkey', () => {
-  const server = useServer(startReference);
-
+describeOnReference('SORT against Valkey', (server) => {
   const sameReplies = async (commands: readonly TestCommand[]): Promise<void> => {
     const all = [['FLUSHALL'], ...commands];
-    const theirs = await realReplies(server.port, all);
-    expect(differences(all, ourReplies(new TestNode(), all), theirs).join('\n')).toBe('');
+    expect(await differing(server.port, all)).toBe('');
   };
 
   test('every option', () => sameReplies(lines(SETUP + LINES)));

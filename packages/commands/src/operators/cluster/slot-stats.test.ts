@@ -2,13 +2,14 @@
 
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import { ValueKind } from '@slotmesh/keyspace';
-import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
+import { encodeCommand } from '@slotmesh/resp';
 import { describe, expect, test } from 'vitest';
+import { argumentsOf, wordsOf } from '../../../../../scripts/testing/resp.ts';
 import { type TestCluster, testCluster } from '../../../test/support/cluster-node.ts';
 import { replicating } from '../../../test/support/replicating.ts';
 import { withCommands } from '../../../test/support/test-commands.ts';
 import type { TestClient } from '../../../test/support/test-node.ts';
-import { TestReplication, wordsOf } from '../../../test/support/test-replication.ts';
+import { TestReplication } from '../../../test/support/test-replication.ts';
 import { findForWrite } from '../../data/lookup.ts';
 
 const KEY = keySlot('key');
@@ -195,9 +196,7 @@ describe('what counts', () => {
 
   test('a script as one command', () => {
     const ofScript = replicating().client.session;
-    const set = new CommandDecoder();
-    set.push(encodeCommand(['SET', 'key', 'value']));
-    set.next();
+    const set = argumentsOf(['SET', 'key', 'value']);
     const commands = withCommands({
       runs: {
         keys: [{ kind: 'range', first: 1, last: 1, step: 1, flags: 'RW' }],

@@ -1,16 +1,16 @@
 // COMMAND INFO and COMMAND DOCS against the real server: the facts must be equal, the words of the docs are our own.
 
-import { Push, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import { Push, type Reply, ReplyError } from '@slotmesh/resp';
 import { expect, test } from 'vitest';
 import { askInResp3 } from '../../../../../scripts/testing/clients/test-client.ts';
 import { describeWithNewerServers } from '../../../../../scripts/testing/newer-servers.ts';
 import {
-  describeWithRedis,
+  describeOnRedis,
   describeWithReference,
   startRedis,
   startReference,
-  useServer,
 } from '../../../../../scripts/testing/real-redis.ts';
+import { repliesIn } from '../../../../../scripts/testing/resp.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
 import { ourReplies, realReplies, type TestCommand } from '../../../test/support/transcript.ts';
 import { SERVED_COMMANDS } from '../../served-commands.ts';
@@ -79,17 +79,7 @@ function byText(a: unknown, b: unknown): number {
   return JSON.stringify(a) < JSON.stringify(b) ? -1 : 1;
 }
 
-function decoded(bytes: Uint8Array): Reply[] {
-  const decoder = new ReplyDecoder();
-  decoder.push(bytes);
-  const replies: Reply[] = [];
-  for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) replies.push(reply);
-  return replies;
-}
-
-describeWithRedis('the command table', () => {
-  const server = useServer(startRedis);
-
+describeOnRedis('the command table', (server) => {
   async function theirs(command: TestCommand): Promise<Reply> {
     return (await askInResp3(server.port, [command]))[0];
   }
@@ -97,7 +87,7 @@ describeWithRedis('the command table', () => {
   function ours(command: TestCommand): Reply {
     const client = new TestNode().connect();
     client.run('HELLO', '3');
-    const [reply] = decoded(Buffer.from(client.run(...command), 'latin1'));
+    const [reply] = repliesIn(Buffer.from(client.run(...command), 'latin1'));
     return reply;
   }
 
@@ -183,16 +173,16 @@ test('every command has documentation and a handler', () => {
 
 test('COMMAND without arguments, COUNT and LIST agree', () => {
   const client = new TestNode().connect();
-  const [all] = decoded(Buffer.from(client.run('COMMAND'), 'latin1'));
+  const [all] = repliesIn(Buffer.from(client.run('COMMAND'), 'latin1'));
   expect(all).toHaveLength(SERVED_COMMANDS.table.index.commands.length);
   expect(client.run('COMMAND', 'COUNT')).toBe(
     `:${SERVED_COMMANDS.table.index.commands.length}\r\n`,
   );
-  const [list] = decoded(Buffer.from(client.run('COMMAND', 'LIST'), 'latin1'));
+  const [list] = repliesIn(Buffer.from(client.run('COMMAND', 'LIST'), 'latin1'));
   expect((list as Reply[]).map(plain).sort()).toEqual(
     SERVED_COMMANDS.table.all.map(({ fullName }) => fullName).sort(),
   );
-  const [admin] = decoded(
+  const [admin] = repliesIn(
     Buffer.from(client.run('COMMAND', 'LIST', 'FILTERBY', 'ACLCAT', 'ADMIN'), 'latin1'),
   );
   expect((admin as Reply[]).map(plain)).toContain('client|kill');

@@ -1,15 +1,11 @@
 // Functions, held against Valkey 9.1. Libraries have one function where the order of several would show.
 
 import { expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../../../scripts/testing/real-redis.ts';
 import { lines } from '../../../test/support/corpus.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
 import {
-  differences,
+  differing,
   ourReplies,
   realReplies,
   type TestCommand,
@@ -178,9 +174,7 @@ const CALLS: readonly TestCommand[] = [
   ['FCALL', 's', '0'],
 ];
 
-describeWithReference('FUNCTION', () => {
-  const server = useServer(startReference);
-
+describeOnReference('FUNCTION', (server) => {
   test.each([2, 3])('answers as Valkey without libraries does, RESP%i', async (protocol) => {
     const commands: TestCommand[] = [
       ['HELLO', String(protocol)],
@@ -190,9 +184,7 @@ describeWithReference('FUNCTION', () => {
       ['FUNCTION', 'RESTORE', WRONG_CHECKSUM],
       ...LIBRARIES.map((code) => ['FUNCTION', 'LOAD', 'REPLACE', code]),
     ];
-    const theirs = await realReplies(server.port, commands);
-    const found = differences(commands, ourReplies(new TestNode(), commands), theirs);
-    expect(found.join('\n')).toBe('');
+    expect(await differing(server.port, commands)).toBe('');
   });
 
   test.each([2, 3])('loads and calls functions, RESP%i', async (protocol) => {
@@ -202,9 +194,7 @@ describeWithReference('FUNCTION', () => {
       ...REGISTRATIONS.map((code) => ['FUNCTION', 'LOAD', 'REPLACE', `#!lua name=r\n${code}`]),
       ...CALLS,
     ];
-    const theirs = await realReplies(server.port, commands);
-    const found = differences(commands, ourReplies(new TestNode(), commands), theirs);
-    expect(found.join('\n')).toBe('');
+    expect(await differing(server.port, commands)).toBe('');
   });
 
   test('takes and gives payloads as Valkey does', async () => {
@@ -233,7 +223,6 @@ describeWithReference('FUNCTION', () => {
       ]),
     );
     const commands = [['FUNCTION', 'FLUSH'], ...restores];
-    const theirs = await realReplies(server.port, commands);
-    expect(differences(commands, ourReplies(node, commands), theirs).join('\n')).toBe('');
+    expect(await differing(server.port, commands, node)).toBe('');
   });
 });

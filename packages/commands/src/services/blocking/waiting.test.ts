@@ -2,9 +2,10 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import { describe, expect, test } from 'vitest';
+import { wordsOf } from '../../../../../scripts/testing/resp.ts';
 import { replicating, set } from '../../../test/support/replicating.ts';
 import { TestNode } from '../../../test/support/test-node.ts';
-import { TestPersistence, wordsOf } from '../../../test/support/test-replication.ts';
+import { TestPersistence } from '../../../test/support/test-replication.ts';
 
 describe('WAIT', () => {
   test('blocks its client until enough replicas have what it wrote, and the commands behind it too', () => {

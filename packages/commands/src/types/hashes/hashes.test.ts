@@ -1,11 +1,7 @@
 // Commands on hashes against Valkey, what replicas get, and scans of large hashes.
 
 import { expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from '../../../test/support/compare-with-redis.ts';
 import { FRACTIONS, lines, NUMBERS } from '../../../test/support/corpus.ts';
 import { replicating } from '../../../test/support/replicating.ts';
@@ -142,9 +138,7 @@ const POOLS: Readonly<Record<string, readonly string[]>> = {
   R: FRACTIONS,
 };
 
-describeWithReference('commands on hashes answer as those of Valkey', () => {
-  const server = useServer(startReference);
-
+describeOnReference('commands on hashes answer as those of Valkey', (server) => {
   for (const protocol of [2, 3] as const) {
     test(`RESP${protocol}`, async () => {
       expect(await compareWithRedis(server.port, lines(LINES), protocol)).toBe('');

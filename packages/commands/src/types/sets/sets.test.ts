@@ -1,11 +1,7 @@
 // Commands on sets against Valkey, what replicas and subscribers get, and scans of large sets.
 
 import { describe, expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from '../../../test/support/compare-with-redis.ts';
 import { lines, NUMBERS } from '../../../test/support/corpus.ts';
 import { replicating } from '../../../test/support/replicating.ts';
@@ -170,9 +166,7 @@ const POOLS: Readonly<Record<string, readonly string[]>> = {
   I: Array.from({ length: 300 }, (_, i) => String((i - 100) * 7)).concat(NUMBERS),
 };
 
-describeWithReference('commands on sets answer as those of Valkey', () => {
-  const server = useServer(startReference);
-
+describeOnReference('commands on sets answer as those of Valkey', (server) => {
   for (const protocol of [2, 3] as const) {
     test(`RESP${protocol}`, async () => {
       expect(await compareWithRedis(server.port, lines(LINES), protocol)).toBe('');

@@ -1,19 +1,9 @@
 // The string commands that compute something, with random arguments against Valkey.
 
 import { expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../../../scripts/testing/real-redis.ts';
 import { numbersFrom } from '../../../test/support/corpus.ts';
-import { TestNode } from '../../../test/support/test-node.ts';
-import {
-  differences,
-  ourReplies,
-  realReplies,
-  type TestCommand,
-} from '../../../test/support/transcript.ts';
+import { differing, type TestCommand } from '../../../test/support/transcript.ts';
 
 const below = numbersFrom(11);
 const oneOf = <Item>(items: ArrayLike<Item>): Item => items[below(items.length)];
@@ -22,13 +12,10 @@ const textOf = (length: number, letters: string) =>
 const digits = (length: number) =>
   textOf(length, oneOf(['0123456789', '0123456789', '0', '9', '00001']));
 
-describeWithReference('string commands', () => {
-  const server = useServer(startReference);
-
+describeOnReference('string commands', (server) => {
   async function compare(rounds: number, round: () => TestCommand[]): Promise<void> {
     const all: TestCommand[] = [['FLUSHALL'], ...Array.from({ length: rounds }, round).flat()];
-    const theirs = await realReplies(server.port, all);
-    expect(differences(all, ourReplies(new TestNode(), all), theirs).join('\n')).toBe('');
+    expect(await differing(server.port, all)).toBe('');
   }
 
   // Other processors have another long double.

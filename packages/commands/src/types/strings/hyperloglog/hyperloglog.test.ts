@@ -1,19 +1,10 @@
 // HyperLogLogs against Valkey: every reply, and the strings byte by byte.
 
 import { describe, expect, test } from 'vitest';
-import {
-  describeWithReference,
-  startReference,
-  useServer,
-} from '../../../../../../scripts/testing/real-redis.ts';
+import { describeOnReference } from '../../../../../../scripts/testing/real-redis.ts';
 import { lines, numbersFrom } from '../../../../test/support/corpus.ts';
 import { TestNode } from '../../../../test/support/test-node.ts';
-import {
-  differences,
-  ourReplies,
-  realReplies,
-  type TestCommand,
-} from '../../../../test/support/transcript.ts';
+import { differing, type TestCommand } from '../../../../test/support/transcript.ts';
 
 const LINES = `
   PFADD
@@ -80,13 +71,10 @@ const LINES = `
   PFSELFTEST x
 `;
 
-describeWithReference('HyperLogLogs', () => {
-  const server = useServer(startReference);
-
+describeOnReference('HyperLogLogs', (server) => {
   async function compare(commands: readonly TestCommand[]): Promise<string> {
     const all: TestCommand[] = [['FLUSHALL'], ...commands];
-    const theirs = await realReplies(server.port, all);
-    return differences(all, ourReplies(new TestNode(), all), theirs).join('\n');
+    return differing(server.port, all);
   }
 
   test('answer as Valkey does', async () => {
