@@ -1,6 +1,6 @@
 // A vitest reporter that keeps the counts and times of the run in a file, up to date after every test file, so that they are
 // known even if the run breaks off. It breaks the run off itself where a test never ends: vitest cannot, if the test
-// does not let go of its thread.
+// does not let go of its thread. It names each failure at once, because vitest lists them only at the end.
 
 import { writeFileSync } from 'node:fs';
 import { countTests } from './summary.mjs';
@@ -30,12 +30,22 @@ export default class SummaryReporter {
     this.#expectNews();
   }
 
-  onTestCaseResult() {
+  /** @param {import('vitest/node').TestCase} test */
+  onTestCaseResult(test) {
     this.#expectNews();
+    const { state, errors } = test.result();
+    if (state === 'failed')
+      printFailure(`${test.module.relativeModuleId} > ${test.fullName}`, errors);
+  }
+
+  /** @param {import('vitest/node').TestSuite} suite */
+  onTestSuiteResult(suite) {
+    printFailure(`${suite.module.relativeModuleId} > ${suite.fullName}`, suite.errors());
   }
 
   /** @param {import('vitest/node').TestModule} file */
   onTestModuleEnd(file) {
+    printFailure(file.relativeModuleId, file.errors());
     this.#running.delete(file.moduleId);
     this.#files.push(file);
     this.#write(this.#files, [], false);
@@ -79,4 +89,14 @@ export default class SummaryReporter {
     });
     writeFileSync(this.#output, JSON.stringify({ counts, times, finished }));
   }
+}
+
+/**
+ * Prints the start of the first error, if there is one.
+ * @param {string} name
+ * @param {readonly { message?: string }[]} errors
+ */
+function printFailure(name, [error]) {
+  if (error === undefined) return;
+  console.error(`slotmesh: failed: ${name}: ${String(error.message).split('\n')[0].slice(0, 200)}`);
 }

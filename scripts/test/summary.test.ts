@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -82,6 +82,7 @@ describe('the reporter in a real run of vitest', () => {
     mkdirSync(project);
     for (const [file, text] of Object.entries(files)) writeFileSync(join(project, file), text);
     const summary = join(project, 'summary.json');
+    const log = openSync(join(project, 'log'), 'w');
     const child = spawn(
       process.execPath,
       [
@@ -90,11 +91,12 @@ describe('the reporter in a real run of vitest', () => {
         `--reporter=${join(root, 'scripts/lib/summary-reporter.mjs')}`,
       ],
       {
-        stdio: 'ignore',
+        stdio: ['ignore', log, log],
         detached: true,
         env: { ...process.env, SLOTMESH_TEST_SUMMARY: summary, ...env },
       },
     );
+    closeSync(log);
     const [code] = await once(child, 'exit');
     endGroup(child.pid);
     let recorded = null;
@@ -124,6 +126,13 @@ describe('the reporter in a real run of vitest', () => {
       'syntax.test.ts': 'it(',
     });
     expect(line).toBe('1 passed, 4 failed, 3 skipped');
+    const log = readFileSync(join(directory, 'all-kinds/log'), 'utf8');
+    expect(log.match(/(?<=^slotmesh: failed: )[^:]+/gm)?.sort()).toEqual([
+      'a.test.ts > fails',
+      'hook.test.ts > with a hook',
+      'load.test.ts',
+      'syntax.test.ts',
+    ]);
   });
 
   it('counts a worker that crashes', async () => {
