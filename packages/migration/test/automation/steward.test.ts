@@ -92,6 +92,17 @@ describe('healing', () => {
     },
   );
 
+  it('takes back a replica whose empty primary is dead and forgotten', () => {
+    const site = joined(1, 2, {}, 2);
+    site.start(3, 4);
+    awaitReady(site, 3, 4);
+    expect(site.call(4, 'CLUSTER', 'REPLICATE', site.id(3))).toBe('OK');
+    site.kill(3, 4);
+    until(site, () => tableOf(site, 0).size === 3);
+    site.start(4);
+    until(site, () => field(site, 4, 'join_state') === 'spare' && String([...sizes(site)]) === '4');
+  });
+
   it("continues after 'recover' has brought a shard back", () => {
     const site = joined(1, 2, DURABLE);
     const expectKeys = site.fill(5);

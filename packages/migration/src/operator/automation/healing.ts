@@ -29,7 +29,8 @@ export const introduce: Rule = ({ live }) => {
 };
 
 /** Any copy may be the last one while a shard is down, so nothing changes then. */
-export const awaitService: Rule = ({ nodes, live }) => {
+export const awaitService: Rule = (situation) => {
+  const { nodes, live } = situation;
   const shards = shardsOf(nodes).filter(({ slots }) => slots.count > 0);
   for (const shard of shards) {
     const outage = outageOf(shard, nodes);
@@ -38,8 +39,10 @@ export const awaitService: Rule = ({ nodes, live }) => {
   }
   const lost = lostSlotsOf(shards);
   if (lost.count > 0) return waitFor(`an owner of slots ${briefly(lost)}, or for 'recover'`);
+  // Nodes that have forgotten a dead primary cannot learn who still follows it.
+  const knowable = live.filter((node) => situation.headOf(node) !== undefined);
   for (const node of live) {
-    const difference = misconceptionOf(node, live);
+    const difference = misconceptionOf(node, knowable);
     if (difference !== null) return waitFor(`the nodes to agree: ${difference}`);
   }
   return [];
