@@ -78,6 +78,22 @@ export const AUTOMATION: readonly Mutant[] = [
     seedsMax: 24,
   },
   {
+    name: 'founder-ignores-durable',
+    source,
+    breaks: 'A cluster that is founded with `--durable` serves without durable writes.',
+    edits: [
+      {
+        file: `${RULES}/founding.ts`,
+        find: 'create(run, record.replicas, isDurable)',
+        replace: 'create(run, record.replicas, false)',
+      },
+    ],
+    options: { ...runs([]), faultyMs: 2000 },
+    foundBy: ['F5'],
+    seedsMean: 1,
+    seedsMax: 4,
+  },
+  {
     name: 'ghosts-stay',
     source: 'redpanda#13132',
     breaks: 'The steward never has a replaced node forgotten.',

@@ -3,7 +3,7 @@
 import { keyForSlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { type Connect, clientMachine, keepAlive } from '../applications/proxy.ts';
 import { countUp } from '../collections.ts';
-import { primaryOf, replicasOf } from '../durable-writes/shards.ts';
+import { machineOf, primaryOf, replicasOf } from '../durable-writes/shards.ts';
 import { Traffic } from '../durable-writes/traffic.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import type { Phases } from '../phases.ts';
@@ -186,6 +186,8 @@ export class JoinRun {
     const unread = new Set(traffic.histories.filter(({ isJudged }) => isJudged));
     const ask = (): Verdict => {
       keepAlive(world);
+      const plain = this.#pods.active.find((node) => isVoter(node) && !machineOf(node).isLeading);
+      if (world.options.durable && plain) return `${plain.index} has no durable writes`;
       return traffic.readAll(unread);
     };
     yield { rule: 'F5', withinMs: HEALING_MS_MAX, ask };

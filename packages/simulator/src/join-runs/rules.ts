@@ -1,7 +1,7 @@
 // What must hold in a run with `--join`, judged from outside the nodes.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { machineOf, replicasOf } from '../durable-writes/shards.ts';
+import { replicasOf } from '../durable-writes/shards.ts';
 import { firstFault, type Verdict } from '../invariants/invariant.ts';
 import { isVoter, knows, ownSlots } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
@@ -12,7 +12,7 @@ export const JOIN_RULES: Readonly<Record<string, string>> = {
   F2: 'No node knows a node of another cluster',
   F3: 'A pod that has started blank passes its probe only with the data, or as a spare node',
   F4: 'No last copy is dropped: keys that all nodes of their shard have had are there in the end',
-  F5: 'With durable writes, all that clients receive is linearizable',
+  F5: 'With `--durable` every shard has the mode, and all that clients receive is linearizable',
   F6: 'After the faults the cluster reaches its wanted shape by itself, and lists no dead node',
 };
 
@@ -42,7 +42,6 @@ export function gapToShape(world: ClusterWorld): Verdict {
     if (!passesProbe(node)) return `${index} is not ready: ${server.notReadyReason}`;
     if (topology.size !== active.length) return `${index} lists ${topology.size} nodes`;
     if (!isVoter(node)) return null;
-    if (world.options.durable && !machineOf(node).isLeading) return `${index} is not durable`;
     const { length } = replicasOf({ nodes: active }, node);
     return length !== record.replicas && `${index} has ${length} replicas`;
   });
