@@ -81,8 +81,7 @@ const COMMANDS: readonly CommandHelp[] = [
   {
     name: 'scale',
     operands: 'ADDRESS [--shards N] [--replicas N] [--no-wait]',
-    summary:
-      'Changes the shape of a cluster that runs with --join, and names the nodes that may stop.',
+    summary: 'Changes the shape of a cluster that runs itself, and names the nodes that may stop.',
     example: '127.0.0.1:7000 --shards 4',
     options: `
   --shards N                 the wanted number of shards
@@ -92,7 +91,7 @@ const COMMANDS: readonly CommandHelp[] = [
   {
     name: 'automation',
     operands: 'ADDRESS pause | resume',
-    summary: 'Stops a cluster that runs with --join from changing itself, or lets it continue.',
+    summary: 'Stops all changes of a cluster that runs itself, or lets them continue.',
     example: '127.0.0.1:7000 pause',
   },
   {

@@ -115,7 +115,7 @@ it.each([
   ['rebalance h:1 --interval 5', '--interval and --start-threshold need --watch'],
   ['call h:1', 'call needs ADDRESS and a command'],
   ['backup h:1', 'backup needs ADDRESS and a directory'],
-  ['backup h:1 d --replicas 1', '--replicas is an option of check, create, not of backup'],
+  ['backup h:1 d --replicas 1', '--replicas is an option of check, create, scale, not of backup'],
   ['fix h:1 --user me', '--user needs --pass'],
 ])('refuses "%s"', async (line, message) => {
   await expect(parse(line)).rejects.toMatchObject({ code: 'USAGE', message });
