@@ -1,5 +1,5 @@
 // An app has its version in its code, because a program that bundles it has no package.json to read. It must match the manifest,
-// and so must the tag of the image in the StatefulSet.
+// and so must the tag of the image in the StatefulSet, and the version of the chart.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,6 +9,8 @@ import type { Package } from './workspace.ts';
 const CONSTANT = /(?<=VERSION: string = ')[^']*/;
 const STATEFUL_SET = 'deploy/kubernetes.yaml';
 const IMAGE_TAG = /(?<=image: \S*slotmesh:)\S+/;
+const CHART = 'deploy/helm/slotmesh/Chart.yaml';
+const CHART_VERSION = /(?<=^version: )\S+/m;
 
 export function checkVersions(packages: readonly Package[], root: string): Finding[] {
   return [...staleFiles(packages, root)].map(([file]) => ({
@@ -28,7 +30,7 @@ function* staleFiles(packages: readonly Package[], root: string): Generator<[str
     const places = new Map<string, RegExp>();
     const source = `${directory}/src/process/version.ts`;
     if (sources.some(({ path }) => path === source)) places.set(source, CONSTANT);
-    if (name === 'slotmesh') places.set(STATEFUL_SET, IMAGE_TAG);
+    if (name === 'slotmesh') places.set(STATEFUL_SET, IMAGE_TAG).set(CHART, CHART_VERSION);
     for (const [file, pattern] of places) {
       const text = readFileSync(join(root, file), 'utf8');
       if (pattern.exec(text)?.[0] !== version) yield [file, text.replace(pattern, version)];

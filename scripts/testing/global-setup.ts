@@ -1,6 +1,7 @@
 // Runs once before the tests of a run, in vitest's own process.
 
 import { findBrowser } from './browser.ts';
+import { ensureDeployTools } from './deploy-tools.ts';
 import {
   BROWSER,
   ensurePrograms,
@@ -35,6 +36,7 @@ export function installPrograms(): void {
     ensurePrograms(say, thisMachine, programs),
     ensureNewerServers(say),
     isCi ? ensureRuntimes(say) : null,
+    isCi ? ensureDeployTools(say) : null,
     isCi ? ensureRedisPy(say) : null,
   ];
   for (const problem of problems.filter((one) => one !== null)) {

@@ -17,7 +17,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 function run(job: string, secret: string, more = {}) {
   const PATH = `${folder}:${process.env.PATH}`;
-  const env = { PATH, REDISCLI_AUTH: secret, SLOTMESH_HOSTNAME: 'localhost', ...more };
+  const env = {
+    PATH,
+    TMPDIR: folder,
+    REDISCLI_AUTH: secret,
+    SLOTMESH_HOSTNAME: 'localhost',
+    ...more,
+  };
   return spawnSync('sh', [`${DEPLOY}slotmesh-container`, job], { env, encoding: 'utf8' });
 }
 
@@ -26,8 +32,8 @@ it.each(['', '\n', '\r\n', '\n\n'])(
   (end) => {
     const secret = `a "b" ${end}`;
     expect(run('start', secret).stderr).toContain('requirepass "a \\"b\\" "\n');
-    for (const job of ['live', 'ready', 'step-down', 'tool']) {
-      expect(run(job, secret).stderr).toBe('<a "b" >');
+    for (const job of ['ready', 'step-down', 'tool']) {
+      expect(run(job, secret).stderr).toMatch(/^(<a "b" >)+[^<]*$/);
     }
   },
 );

@@ -154,6 +154,19 @@ describe('ports and endpoints', () => {
       ['', ''],
     ]);
   });
+
+  it('with auto are the address for clients, else the host name, else the IP address', () => {
+    const { topology, add } = tableOf('a');
+    const [named, mapped] = [add('b'), add('c')];
+    topology.setLabels(named, hostname('b.example'));
+    topology.setLabels(mapped, { ...hostname('c.example'), clientIpv4: '192.0.2.1' });
+    const endpoints = (ipv6Client: boolean) =>
+      [topology.self, named, mapped].map((node) =>
+        preferredEndpoint(topology, node, { endpointType: 'auto', ipv6Client }),
+      );
+    expect(endpoints(false)).toEqual(['127.0.0.1', 'b.example', '192.0.2.1']);
+    expect(endpoints(true)).toEqual(['127.0.0.1', 'b.example', 'c.example']);
+  });
 });
 
 describe('CLUSTER SLOTS', () => {

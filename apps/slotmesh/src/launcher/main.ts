@@ -11,6 +11,7 @@ import { UsageError } from '../errors.ts';
 import { isFree, PORTS_TRIED } from '../ports.ts';
 import { ownCommand, shellWord } from '../process/own-command.ts';
 import { programOf } from '../process/programs.ts';
+import { type Binding, bindingOf, LOOPBACK as HOST } from './binding.ts';
 import { ChildProgram } from './child-program.ts';
 import { type ClusterShape, DataDirectory, nodeCount } from './data-directory.ts';
 import {
@@ -26,7 +27,6 @@ import {
 import { type Protection, protect } from './protection.ts';
 import type { ProxyOrder } from './proxy-process.ts';
 
-const HOST = '127.0.0.1';
 const PROXY_PROGRAM = fileURLToPath(new URL('../program/proxy-process.js', import.meta.url));
 const FORM_TIMEOUT_MS = 60_000;
 /** Short enough to watch a failure, long enough for a busy laptop. */
@@ -55,6 +55,7 @@ export async function main(args: readonly string[]): Promise<void> {
 class Launcher {
   readonly #options: LauncherOptions;
   readonly #from: string;
+  readonly #binding: Binding;
   readonly #stop = new AbortController();
   #nodes: ChildProgram[] = [];
   #proxy: ChildProgram | null = null;
@@ -63,6 +64,7 @@ class Launcher {
   constructor(options: LauncherOptions, from: string) {
     this.#options = options;
     this.#from = from;
+    this.#binding = bindingOf(options.bind);
   }
 
   async run(): Promise<void> {
@@ -76,7 +78,7 @@ class Launcher {
     const directory = DataDirectory.open(this.#options.directory);
     try {
       const shape = await this.#prepare(directory);
-      const protection = await protect(shape, directory);
+      const protection = await protect(shape, directory, this.#binding.certifiedHosts);
       const formed = await this.#start(shape, directory, protection);
       const proxyPort = signal.aborted
         ? null
@@ -118,6 +120,7 @@ class Launcher {
     const program = programOf('@slotmesh/node');
     const args = ports.map((port) => [
       ...protection.nodeArguments(port),
+      ...this.#binding.nodeArguments,
       ...nodeArguments(shape, directory.makeFolder(port), this.#options.modules),
     ]);
     this.#nodes = args.map((words) => new ChildProgram(program, words));
@@ -193,7 +196,9 @@ class Launcher {
 
   /** Rejects with a {@link UsageError} if a port that the user has chosen, or that belongs to them, is taken. */
   async #checkPorts(ports: readonly number[]): Promise<void> {
-    const { proxyPort, dashboardPort } = this.#options;
+    const { proxyPort, dashboardPort, bind } = this.#options;
+    if (!(await isFree(0, bind)))
+      throw new UsageError(`--bind ${bind} is no address of this machine`);
     const uses = ports.flatMap((port): [number, string][] => [
       [port, ''],
       [port + BUS_PORT_OFFSET, ` (cluster bus of the node on port ${port})`],
@@ -207,7 +212,9 @@ class Launcher {
     }
     if (dashboardPort) uses.push([dashboardPort, ' (dashboard)']);
     for (const [port, use] of uses) {
-      if (!(await isFree(port, HOST))) throw new UsageError(`port ${port} is taken${use}`);
+      for (const host of port === dashboardPort ? [HOST] : this.#binding.addresses) {
+        if (!(await isFree(port, host))) throw new UsageError(`port ${port} is taken${use}`);
+      }
     }
   }
 
@@ -222,6 +229,7 @@ class Launcher {
     const order: ProxyOrder = {
       settings: {
         ...proxySettings,
+        bind: this.#binding.addresses,
         cluster: nodes.map(({ port }) => ({ host: HOST, port })),
         logFile: directory.proxyLog,
       },
@@ -302,7 +310,7 @@ class Launcher {
     const ownClient = `${ownCommand(this.#from)} cli -p ${proxyPort ?? formed[0].port}${flags}`;
     process.stdout.write(
       `${formatRows([['port', 'process', 'serves', 'node id'], ...rows])}\n` +
-        `Connect:\n${formatRows(connect)}Without redis-cli:\n  ${ownClient}\n\n${note}` +
+        `Connect:\n${formatRows(connect)}Without redis-cli:\n  ${ownClient}\n\n${note}${this.#binding.note}` +
         (this.#dashboard === null ? '' : `Dashboard: ${this.#dashboard.url}\n`) +
         `Files and logs: ${this.#shown(directory.path)}\n` +
         'The cluster is ready. Ctrl-C stops it.\n',
@@ -324,7 +332,7 @@ function nodeArguments(
   modules: readonly string[],
 ): string[] {
   return [
-    ...['--bind', HOST, '--dir', folder],
+    ...['--dir', folder],
     ...modules.flatMap((path) => ['--loadmodule', path]),
     ...(databases === undefined ? [] : ['--cluster-databases', String(databases)]),
     // All nodes of a shard share this machine, so they lose their power together.

@@ -1,9 +1,11 @@
 // The command line of `slotmesh cluster`.
 
+import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { UsageError } from '../errors.ts';
 import { DEFAULT_DASHBOARD_PORT } from '../ports.ts';
+import { LOOPBACK } from './binding.ts';
 
 export interface LauncherOptions {
   /** null = not given: as the cluster in the directory has it, or {@link DEFAULT_PRIMARIES}. */
@@ -16,6 +18,8 @@ export interface LauncherOptions {
   readonly proxyPort: number | null;
   /** 0 = no dashboard; null = not given: {@link DEFAULT_DASHBOARD_PORT}, or the next free one. */
   readonly dashboardPort: number | null;
+  /** An IP address for the nodes and the proxy. */
+  readonly bind: string;
   readonly allowsActions: boolean;
   /** false = not given: as the cluster in the directory has it. */
   readonly tls: boolean;
@@ -47,6 +51,7 @@ const WITH_VALUE = [
   '--primaries',
   '--replicas',
   '--port',
+  '--bind',
   '--proxy-port',
   '--dashboard-port',
   '--databases',
@@ -66,6 +71,7 @@ Example:
   --primaries N       nodes that own slots (${DEFAULT_PRIMARIES})
   --replicas N        replicas of each of them (${DEFAULT_REPLICAS}); ${NODES_MAX} nodes at most in all
   --port N            port of the first node; the others take the ports after it (${DEFAULT_PORT})
+  --bind IP           the nodes and the proxy also listen there, without a password; 0.0.0.0 is every address
   --proxy-port N      port of the proxy (${DEFAULT_PROXY_PORT}, or the next free one); 'no' for no proxy
   --dashboard-port N  port of the dashboard (${DEFAULT_DASHBOARD_PORT}, or the next free one); 'no' for no dashboard
   --allow-actions     lets the dashboard change keys, fail over and rebalance
@@ -105,6 +111,8 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
   }
   const directory = values.get('--dir') ?? '.slotmesh';
   if (directory === '') throw new UsageError('--dir needs a path');
+  const bind = values.get('--bind') ?? LOOPBACK;
+  if (isIP(bind) === 0) throw new UsageError(`--bind must be an IP address, not ${bind}`);
   const portOrNone = (name: string) =>
     values.get(name) === 'no' ? 0 : whole(name, values.get(name), 0, PORT_MAX);
   const dashboardPort = portOrNone('--dashboard-port');
@@ -126,6 +134,7 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
     port: whole('--port', values.get('--port'), 1, NODE_PORT_MAX),
     proxyPort: portOrNone('--proxy-port'),
     dashboardPort,
+    bind,
     allowsActions,
     modules,
     directory: resolve(from, directory),

@@ -27,12 +27,16 @@ const OPEN: Protection = {
   describe: () => ({ flags: '', note: '' }),
 };
 
-/** Makes the files that are missing. */
-export async function protect(shape: ClusterShape, directory: DataDirectory): Promise<Protection> {
+/** Makes the files that are missing. The servers' certificate is valid for loopback and `hosts`. */
+export async function protect(
+  shape: ClusterShape,
+  directory: DataDirectory,
+  hosts: readonly string[],
+): Promise<Protection> {
   if (shape.secret) return withSecret(directory.secretFile);
   if (!shape.tls) return OPEN;
   const { ensureCertificates } = await import('@slotmesh/certificates');
-  return withCertificates(ensureCertificates(directory.tlsFolder));
+  return withCertificates(ensureCertificates(directory.tlsFolder, hosts));
 }
 
 function withSecret(path: string): Protection {
@@ -48,7 +52,7 @@ function withSecret(path: string): Protection {
   };
 }
 
-/** Clients may come without a certificate: the ports are on loopback, and most applications have none. */
+/** Clients may come without a certificate: most applications have none. */
 function withCertificates(files: CertificateFiles): Protection {
   const { ca, serverCert, serverKey, clientCert, clientKey } = files;
   return {

@@ -31,6 +31,7 @@ describe('options', () => {
       port: null,
       proxyPort: null,
       dashboardPort: null,
+      bind: '127.0.0.1',
       allowsActions: false,
       tls: false,
       secret: false,

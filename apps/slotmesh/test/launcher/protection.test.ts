@@ -59,3 +59,14 @@ it('with --secret gives a backup only to a tool that has it', async () => {
   await launch(`${line} --replicas 0 --reset`);
   expect(existsSync(join(directory, 'secret/cluster-secret'))).toBe(false);
 }, 300_000);
+
+it('with --bind serves that address, and names it in redirections and in the certificate', async () => {
+  const [[port], proxyPort] = [await freePorts(2), await freePort()];
+  const line = `--dir bound --primaries 2 --replicas 0 --port ${port} --proxy-port ${proxyPort}`;
+  await launch(`${line} --dashboard-port no --tls --bind 127.0.0.9`);
+  const cli = 'cli -h 127.0.0.9 --tls --cacert bound/cluster-tls/ca.crt';
+  expect((await run(`${cli} -p ${proxyPort} set a 1`)).stdout).toBe('OK\n');
+  const { stdout } = await run(`${cli} -p ${port} cluster slots`);
+  expect(stdout.match(/^127\..*/gm)).toEqual(['127.0.0.9', '127.0.0.9']);
+  expect((await run('cluster --bind db1')).stderr).toContain('must be an IP address');
+}, 300_000);

@@ -4,11 +4,28 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { until as waitUntil } from '../../../../scripts/testing/eventually.ts';
 
 const WAIT_MS_MAX = 120_000;
+const HOSTS_FILE_BYTES = 4096;
+const TYPESCRIPT = new URL('../../../../scripts/lib/register-ts.mjs', import.meta.url).href;
+
+export const NAMESPACES: readonly string[] = [
+  '--map-root-user',
+  '--net',
+  '--mount',
+  '--pid',
+  '--kill-child',
+  '--mount-proc',
+];
+
+/** The arguments with which `unshare` runs a TypeScript program in namespaces of its own. */
+export function unshareArguments(program: URL): string[] {
+  return [...NAMESPACES, process.execPath, '--import', TYPESCRIPT, fileURLToPath(program)];
+}
 
 /** Asks again and again until `condition` holds. */
 export function until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
@@ -39,6 +56,8 @@ export class Host {
   /** Runs the command that follows it on this host. */
   readonly enter: string;
   address = '';
+  /** Further names, from the next change of an address on. Several hosts may share one. */
+  aliases: readonly string[] = [];
   #service: ChildProcess | null = null;
 
   constructor(name: string, namespacePid: number) {
@@ -81,6 +100,8 @@ export class Network {
   constructor() {
     assert.equal(process.pid, 1, 'this must run in namespaces of its own');
     writeFileSync('nsswitch.conf', 'hosts: files\n');
+    writeFileSync('hosts', '');
+    process.env.RESOLV_MULTI = 'on';
     this.#writeNames();
     run(`mount --bind hosts /etc/hosts
       mount --bind nsswitch.conf /etc/nsswitch.conf
@@ -123,8 +144,24 @@ export class Network {
     this.#writeNames();
   }
 
+  /** Runs a scene and ends the process. After a failure it prints the end of each host's log. */
+  async play(scene: () => Promise<void>): Promise<never> {
+    try {
+      await scene();
+      process.exit(0);
+    } catch (error) {
+      console.log(error);
+      for (const { name, log } of this.hosts) console.log(`---- ${name}\n${log.slice(-1500)}`);
+      process.exit(1);
+    }
+  }
+
+  /** Overwrites the file in one piece, because running programs read it. */
   #writeNames(): void {
-    writeFileSync('hosts', '127.0.0.1 localhost\n');
-    appendFileSync('hosts', this.hosts.map(({ address, name }) => `${address} ${name}\n`).join(''));
+    const lines = this.hosts.map(({ address, name, aliases }) =>
+      [address, name, ...aliases].join(' '),
+    );
+    const text = ['127.0.0.1 localhost', ...lines].join('\n');
+    writeFileSync('hosts', text.padEnd(HOSTS_FILE_BYTES, '\n'), { flag: 'r+' });
   }
 }

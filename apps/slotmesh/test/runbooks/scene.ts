@@ -4,17 +4,12 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { Cluster, Redis } from 'ioredis';
+import { deployed, PASSWORD, ROOT, read, runbook } from './files.ts';
 import { type Host, Network, shell, until } from './hosts.ts';
 import { expectKeys, Writer } from './writer.ts';
 
-const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
-const read = (path: string): string => readFileSync(ROOT + path, 'utf8');
-
-/** With the characters that a shell or redis.conf could misread. */
-const PASSWORD = 'se"c\\r $et #1';
 const LOGIN = `requirepass ${JSON.stringify(PASSWORD)}\nmasterauth ${JSON.stringify(PASSWORD)}\n`;
 /** Shortens waits, and changes nothing else. */
 const HURRY = 'cluster-node-timeout 8000\nrepl-diskless-sync-delay 0\n';
@@ -27,13 +22,6 @@ const writers: Writer[] = [];
 
 // ---- machines ----------------------------------------------------------------------------------------------------------
 
-/** A file of deploy/ with the paths of one host. */
-function deployed(file: string, { root }: Host): string {
-  return read(`deploy/${file}`)
-    .replaceAll('/etc/slotmesh', root)
-    .replaceAll('/var/lib/slotmesh', `${root}/data`);
-}
-
 function configure(host: Host, more: string): void {
   mkdirSync(`${host.root}/data`, { recursive: true });
   writeFileSync(`${host.root}/slotmesh.conf`, deployed('slotmesh.conf', host) + HURRY + more);
@@ -45,13 +33,11 @@ function startUnit(host: Host): Promise<void> {
   return host.start(command.replace('%H', host.name));
 }
 
+/** It announces no host name, as is the default. */
 function startRedis(host: Host): Promise<void> {
-  configure(host, LOGIN);
-  const path = `${host.root}/slotmesh.conf`;
-  writeFileSync(path, readFileSync(path, 'utf8').replace(/^(aclfile |slotmesh-).*/gm, ''));
-  return host.start(
-    `redis-server ${host.root}/slotmesh.conf --cluster-announce-hostname ${host.name}`,
-  );
+  const path = `${host.root}/redis.conf`;
+  writeFileSync(path, `cluster-enabled yes\ndir ${host.root}\nappendonly yes\n${HURRY}${LOGIN}`);
+  return host.start(`redis-server ${path}`);
 }
 
 /** The command that kubernetes.yaml has after `key`, for one host. */
@@ -60,7 +46,7 @@ function podCommand(host: Host, key: string): string {
   writeFileSync(`${host.root}/slotmesh-container`, deployed('slotmesh-container', host), {
     mode: 0o755,
   });
-  return `env SLOTMESH_HOSTNAME=${host.name} ${host.root}/${list.replaceAll(',', '')}`;
+  return `env TMPDIR=${host.root} SLOTMESH_HOSTNAME=${host.name} ${host.root}/${list.replaceAll(',', '')}`;
 }
 
 function startPod(host: Host): Promise<void> {
@@ -87,10 +73,7 @@ async function step(title: string): Promise<void> {
 /** Runs a block of a runbook. `variables` replaces its line of assignments. */
 async function follow(title: string, { block = 0, variables = '' } = {}): Promise<void> {
   await step(`${title} ${variables}`);
-  const section = read('docs/deployment.md')
-    .split(/^#+ /m)
-    .find((text) => text.startsWith(`${title}\n`));
-  const lines = [...(section ?? '').matchAll(/```sh\n(.*?)\n```/gs)][block][1].split('\n');
+  const lines = runbook('deployment.md', title, block);
   const assignments = /^\w+=/.test(lines[0]) ? (lines.shift() as string) : '';
   for (const line of lines) {
     const [, name, verb] =
@@ -195,11 +178,4 @@ async function main(): Promise<void> {
   console.log(`found all ${acknowledged().length} acknowledged writes`);
 }
 
-try {
-  await main();
-  process.exit(0);
-} catch (error) {
-  console.log(error);
-  for (const { name, log } of network.hosts) console.log(`---- ${name}\n${log.slice(-1500)}`);
-  process.exit(1);
-}
+await network.play(main);

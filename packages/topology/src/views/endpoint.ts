@@ -5,8 +5,8 @@
 import type { NodeAddress, NodeIndex } from '../node.ts';
 import type { Topology } from '../topology.ts';
 
-/** cluster-preferred-endpoint-type. */
-export type EndpointType = 'ip' | 'hostname' | 'unknown-endpoint';
+/** cluster-preferred-endpoint-type. Redis and Valkey lack `auto`, which chooses for each node. */
+export type EndpointType = 'ip' | 'hostname' | 'unknown-endpoint' | 'auto';
 
 /**
  * Settings of the node and properties of the client that a view depends on. The defaults are those
@@ -51,6 +51,17 @@ export function clientAddress(
   };
 }
 
+/** How this client is told of a node. `auto` takes the host name, unless the node has none or announces an address for clients. */
+export function endpointTypeOf(
+  topology: Topology,
+  node: NodeIndex,
+  { endpointType = 'ip', ipv6Client }: ViewOptions,
+): Exclude<EndpointType, 'auto'> {
+  if (endpointType !== 'auto') return endpointType;
+  const { hostname, clientIpv4, clientIpv6 } = topology.labelsOf(node);
+  return hostname === '' || (ipv6Client ? clientIpv6 : clientIpv4) ? 'ip' : 'hostname';
+}
+
 /**
  * The node's IP address or hostname. `?` if hostnames are preferred and the node announces none. ''
  * for `unknown-endpoint`: the client uses the host that it is connected to.
@@ -60,7 +71,7 @@ export function preferredEndpoint(
   node: NodeIndex,
   options: ViewOptions = {},
 ): string {
-  switch (options.endpointType ?? 'ip') {
+  switch (endpointTypeOf(topology, node, options)) {
     case 'ip':
       return clientAddress(topology, node, options).host;
     case 'hostname':

@@ -5,6 +5,7 @@ import type { Topology } from '../topology.ts';
 import {
   clientAddress,
   clientPort,
+  endpointTypeOf,
   preferredEndpoint,
   shownOffset,
   type ViewOptions,
@@ -64,7 +65,7 @@ function servingNodes(
 }
 
 function slotsNode(topology: Topology, node: NodeIndex, options: ViewOptions): SlotsNode {
-  const type = options.endpointType ?? 'ip';
+  const type = endpointTypeOf(topology, node, options);
   const address = clientAddress(topology, node, options);
   const { hostname, availabilityZone } = topology.labelsOf(node);
   const metadata: [name: 'ip' | 'hostname', value: string][] = [];

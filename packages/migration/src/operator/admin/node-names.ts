@@ -4,7 +4,7 @@ import type { ClusterAccess } from '../../coordinator/cluster-access.ts';
 import { isFailure, textOf } from '../../coordinator/replies.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { AdminError } from './errors.ts';
-import type { SurveyedNode } from './survey.ts';
+import { isLive, type SurveyedNode } from './survey.ts';
 
 /** A node's id, the beginning of it, or one of its addresses. */
 export interface NodeName {
@@ -18,12 +18,25 @@ export interface NodeName {
 
 const NAMES_SHOWN = 8;
 
-/** The id of the node, which may be outside of `nodes` if it answers at that address. Null if there is none. @throws AdminError */
+/** Whether `ghost` is silent, and `node` answers under its name or at its address, as after the loss of a volume. */
+function isReplacedBy(ghost: SurveyedNode, node: SurveyedNode): boolean {
+  if (isLive(ghost) || !isLive(node)) return false;
+  // A node's address is erased when another node answers there.
+  if (ghost.port !== node.port && ghost.port !== 0) return false;
+  return ghost.hostname ? ghost.hostname === node.hostname : ghost.host === node.host;
+}
+
+/**
+ * The id of the node, which may be outside of `nodes` if it answers at that address. Null if there is none.
+ * An address that a silent node shares with its successor is refused, unless `prefersLive`.
+ * @throws AdminError
+ */
 export function* findId(
   cluster: ClusterAccess,
   nodes: readonly SurveyedNode[],
   { text, hosts, port }: NodeName,
   candidates: readonly SurveyedNode[] = nodes,
+  prefersLive = false,
 ): ClusterTask<string | null> {
   const isAt = (node: SurveyedNode, host: string): boolean =>
     (port ?? node.port) === node.port &&
@@ -31,11 +44,15 @@ export function* findId(
   const atHost = nodes.filter((node) => hosts.some((host) => isAt(node, host)));
   // A host name such as `db2` can be the beginning of an id by chance, also after its node has left.
   const isHost = atHost.length > 0 || hosts.length > 1;
+  const isNamed = (node: SurveyedNode): boolean =>
+    atHost.some((other) => isReplacedBy(node, other)) ? !prefersLive : atHost.includes(node);
   const matches = candidates.filter((node) =>
-    isHost ? atHost.includes(node) : node.id.startsWith(text.toLowerCase()),
+    isHost ? isNamed(node) : node.id.startsWith(text.toLowerCase()),
   );
   if (matches.length > 1) {
-    const message = `${text} fits several nodes: ${listOf(matches, ({ id, name }) => `${name} (${id})`)}`;
+    const describe = (node: SurveyedNode): string =>
+      `${node.name} (${node.id}${isLive(node) ? '' : ', does not answer'})`;
+    const message = `${text} fits several nodes: ${listOf(matches, describe)}`;
     throw new AdminError('UNKNOWN_NODE', message);
   }
   if (matches.length === 1 || port === null) return matches[0]?.id ?? null;
@@ -45,15 +62,16 @@ export function* findId(
   return isFailure(reply) ? null : textOf(reply);
 }
 
-/** `role`: the node must have it. @throws AdminError `UNKNOWN_NODE` */
+/** `role`: the node must have it. An operation that discards the node passes `prefersLive` as false. @throws AdminError `UNKNOWN_NODE` */
 export function* findNode(
   cluster: ClusterAccess,
   nodes: readonly SurveyedNode[],
   name: NodeName,
   role: 'node' | 'primary' = 'node',
+  prefersLive = true,
 ): ClusterTask<SurveyedNode> {
   const candidates = nodes.filter(({ primary }) => role === 'node' || primary === null);
-  const id = yield* findId(cluster, nodes, name, candidates);
+  const id = yield* findId(cluster, nodes, name, candidates, prefersLive);
   const node = candidates.find((one) => one.id === id);
   if (node !== undefined) return node;
   const all = `The ${role === 'node' ? 'nodes' : 'primaries'} are ${listOf(candidates)}`;

@@ -43,7 +43,8 @@ export function* recover(
   if (views.length > 0 && (knowNoCluster(views) || haveLostTable(views)))
     refuseNoCluster(nodes[0].name);
   const [kept, discarded]: string[][] = [[], []];
-  for (const name of discard) discarded.push((yield* findNode(cluster, nodes, name)).id);
+  for (const name of discard)
+    discarded.push((yield* findNode(cluster, nodes, name, 'node', false)).id);
   for (const name of keep) {
     const node = yield* findNode(cluster, nodes, name);
     if (!isLive(node)) refuse(`${node.name} does not answer: ${node.silence}`);

@@ -67,7 +67,7 @@ export const CLUSTER_DIRECTIVES = [
   directive('cluster-announce-human-nodename', text('', nodename), { used }),
   directive(
     'cluster-preferred-endpoint-type',
-    choice('ip', ['ip', 'hostname', 'unknown-endpoint']),
+    choice('ip', ['ip', 'hostname', 'unknown-endpoint'], ['auto']),
     { used },
   ),
   directive('cluster-sync-users', bool('no'), { used }),

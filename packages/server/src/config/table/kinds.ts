@@ -141,9 +141,14 @@ export function octal(standard: number, most: bigint): KindAndStandard {
   return [kind, standard.toString(8)];
 }
 
-export function choice(standard: string, names: readonly string[]): KindAndStandard {
+export function choice(
+  standard: string,
+  names: readonly string[],
+  /** Values that Redis lacks. The error leaves them out, so that it has the words of Redis. */
+  ownNames: readonly string[] = [],
+): KindAndStandard {
   const kind = single((text) => {
-    const value = names.find((name) => name.toLowerCase() === text.toLowerCase());
+    const value = [...names, ...ownNames].find((name) => name.toLowerCase() === text.toLowerCase());
     if (value !== undefined) return value;
     throw new DirectiveError(`argument(s) must be one of the following: ${names.join(', ')}`);
   });

@@ -269,7 +269,7 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'The host name of this node: for clients, and for nodes that [search for its new address](deployment.md#addresses-that-change).',
     'cluster-announce-human-nodename': 'A name for this node in the logs of the others.',
     'cluster-preferred-endpoint-type':
-      'How redirections and CLUSTER SLOTS name nodes: by `ip`, by `hostname`, or only by port (`unknown-endpoint`).',
+      'How redirections and CLUSTER SLOTS name nodes: by `ip`, by `hostname`, or only by port (`unknown-endpoint`). `auto` takes the first that a node has: its address for clients, its host name, its IP address.',
     'cluster-announce-client-ipv4':
       'The IPv4 address [for clients](deployment.md#addresses-for-clients), if it differs from the one for nodes.',
     'cluster-announce-client-ipv6': 'The same for clients that connect by IPv6.',

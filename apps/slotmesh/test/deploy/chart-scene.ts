@@ -1,0 +1,153 @@
+// The rendered commands, probes and hook of the chart, and the runbooks of docs/kubernetes.md, while a client writes through the
+// proxy. scenes.test.ts runs this with `shards` or `tls`.
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { Redis } from 'ioredis';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
+import { PASSWORD, runbook } from '../runbooks/files.ts';
+import { Network, shell, until } from '../runbooks/hosts.ts';
+import { expectKeys, Writer } from '../runbooks/writer.ts';
+import { PROBING } from './containers.ts';
+import { find, render } from './manifests.ts';
+import { Pods, PROXY, SERVICE } from './pods.ts';
+
+const hasTls = process.argv[2] === 'tls';
+const network = new Network();
+writeFileSync('password', PASSWORD);
+const flags = [
+  ...[
+    '--set-file',
+    'auth.password=password',
+    '--set',
+    'nodeTimeoutMs=2000,proxy.config.drain-seconds=0',
+  ],
+  ...['--set', hasTls ? 'tls.enabled=true,metrics.enabled=true' : 'shards=3,replicas=1'],
+];
+const pods = new Pods(network, render(...flags));
+const secret = (key: string, name?: string): string =>
+  atob(find(pods.objects, 'Secret', name).data[key]);
+
+function connect(host = SERVICE): Redis {
+  const tls = hasTls && { tls: { ca: secret('ca.crt', 'slotmesh-tls'), servername: SERVICE } };
+  return new Redis({ host, password: secret('password'), connectTimeout: 1000, ...tls });
+}
+
+async function ask(host: string, command: string, ...args: string[]): Promise<string> {
+  const client = connect(host);
+  return String(await client.call(command, ...args).finally(() => client.disconnect()));
+}
+
+async function install(): Promise<Writer> {
+  await pods.start([...pods.nodes, PROXY]);
+  const startedMs = performance.now();
+  const writer = new Writer('client', connect);
+  await until('the first write', () => writer.acknowledged.length > 0);
+  const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
+  console.log(`${pods.nodes.length} nodes served ${seconds} s after the last start`);
+  await pods.untilReady([...pods.nodes, PROXY]);
+  for (const name of [pods.nodes[0], PROXY]) await pods.probe(name, 'livenessProbe');
+  for (const pid of readdirSync('/proc').filter(Number)) {
+    const line = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
+    assert(!line.includes(PASSWORD) && !line.includes(secret('bus-secret')), line);
+  }
+  return writer;
+}
+
+/** `helm template` cannot look up the installed Secrets, so they are carried over here. kubernetes/install-scene.ts checks the lookup. */
+async function upgrade(more: readonly string[]): Promise<void> {
+  flags.push(...more);
+  const objects = render(...flags);
+  for (const one of objects.filter(({ kind }) => kind === 'Secret')) {
+    const { password: _, ...kept } = find(pods.objects, 'Secret', one.metadata.name).data;
+    Object.assign(one.data, kept);
+  }
+  await pods.upgrade(objects);
+}
+
+async function follow(title: string, block = 0): Promise<void> {
+  console.log(`${process.uptime().toFixed(1)} s: ${title}`);
+  for (const line of runbook('kubernetes.md', title, block)) {
+    if (line.startsWith('helm upgrade '))
+      await upgrade(/--set\S* \S+/.exec(line)?.[0].split(' ') ?? []);
+    else if (line.startsWith('kubectl rollout restart statefulset/slotmesh '))
+      await pods.roll(pods.nodes);
+    else if (line.startsWith('kubectl rollout restart deployment/slotmesh-proxy '))
+      await pods.roll([PROXY]);
+    else {
+      const { ok, output } = await shell(
+        line.replace(/kubectl exec (?:-i )?(\S+) --/, (_, pod) => pods.get(pod).prefix),
+      );
+      assert(ok, `${line}\n${output.slice(-3000)}`);
+    }
+  }
+}
+
+/** Each node knows exactly the running pods, and the shards have equal shares of the slots. */
+async function expectShape(shards: number): Promise<void> {
+  const addresses = pods.nodes.map((name) => pods.get(name).host.address).sort();
+  for (const name of pods.nodes) {
+    const table = await ask(name, 'CLUSTER', 'NODES');
+    assert.deepEqual(table.match(/(?<= )[\d.]*(?=:\d+@)/g)?.sort(), addresses, table);
+    assert.equal(table.match(/master.* connected \d/g)?.length, shards, table);
+    const info = await ask(name, 'INFO', 'slotmesh');
+    const slots = Number(/^slots_owned:(\d+)/m.exec(info)?.[1]);
+    assert(slots === 0 || Math.abs((slots * shards) / 16_384 - 1) < 0.05, table);
+    assert.match(info, /^durable_role:(leader|member)/m);
+  }
+}
+
+async function replaceAndScale(writer: Writer): Promise<void> {
+  let stops = 0;
+  await pods.roll(pods.nodes, async (pod) => {
+    const signal = stops++ % 2 === 0 ? 'SIGKILL' : 'SIGTERM';
+    console.log(
+      `${process.uptime().toFixed(1)} s: ${pod.host.name} gets ${signal} and loses its volume`,
+    );
+    await pod.host.stop(signal);
+    pod.deleteVolume();
+  });
+  await eventually('no ghost', () => expectShape(3), PROBING);
+  for (const [block, shards] of [4, 3].entries()) {
+    await writer.progress();
+    await follow('Change the size', block);
+    await eventually(`${shards} shards`, () => expectShape(shards), PROBING);
+  }
+  await writer.progress();
+  await writer.stop();
+}
+
+async function changePassword(writer: Writer): Promise<void> {
+  const [node] = pods.nodes;
+  assert.match(
+    await ask(node, 'INFO', 'server', 'slotmesh'),
+    /availability_zone:zone-0.*machine_name:machine-0/s,
+  );
+  const headers = { authorization: `Basic ${btoa(`${secret('username')}:${PASSWORD}`)}` };
+  assert.match(
+    await (await fetch(`http://${node}:9121/metrics`, { headers })).text(),
+    /^redis_up 1/m,
+  );
+
+  await follow('Change the password');
+  await writer.progress();
+  await writer.stop();
+  await follow('Change the password', 1);
+  for (const host of [...pods.nodes, SERVICE]) {
+    await eventually('the old password ends', () =>
+      assert.rejects(ask(host, 'AUTH', PASSWORD), /WRONGPASS/),
+    );
+  }
+  await pods.untilReady(pods.nodes);
+}
+
+await network.play(async () => {
+  const writer = await install();
+  await (hasTls ? changePassword : replaceAndScale)(writer);
+  await expectKeys(connect(), writer.acknowledged);
+  await follow('Back up');
+  await ask(SERVICE, 'FLUSHALL');
+  await follow('Restore');
+  await expectKeys(connect(), writer.acknowledged);
+  console.log(`found all ${writer.acknowledged.length} acknowledged writes`);
+});
