@@ -1,9 +1,9 @@
-// The rendered commands, probes and hook of the chart, and the runbooks of docs/kubernetes.md, while a client writes through the
-// proxy. scenes.test.ts runs this with `shards` or `tls`.
+// The rendered commands, probes and hook of the chart, and the runbooks of docs/kubernetes.md, while clients write through the
+// proxy and directly. The argument names one of `VARIANTS`.
 
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { Redis } from 'ioredis';
+import { Cluster, Redis, type RedisOptions } from 'ioredis';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { PASSWORD, runbook } from '../runbooks/files.ts';
 import { Network, shell, until } from '../runbooks/hosts.ts';
@@ -12,25 +12,46 @@ import { PROBING } from './containers.ts';
 import { find, render } from './manifests.ts';
 import { Pods, PROXY, SERVICE } from './pods.ts';
 
-const hasTls = process.argv[2] === 'tls';
+const VARIANTS = {
+  default: { values: 'shards=1', acts: [replaceVolumes] },
+  shards: { values: 'shards=3,replicas=1', acts: [replaceVolumes, scale] },
+  'shards-tls': { values: 'shards=3,replicas=1,tls.enabled=true', acts: [replaceVolumes, scale] },
+  password: {
+    values: 'tls.enabled=true,metrics.enabled=true',
+    acts: [changePassword, replaceVolumes],
+  },
+};
+
+const { values, acts } = VARIANTS[process.argv[2] as keyof typeof VARIANTS];
+const hasTls = values.includes('tls.enabled');
+const writers: Writer[] = [];
+/** The keys of the writers that have stopped. */
+const acknowledged: string[] = [];
 const network = new Network();
 writeFileSync('password', PASSWORD);
 const flags = [
-  ...[
-    '--set-file',
-    'auth.password=password',
-    '--set',
-    'nodeTimeoutMs=2000,proxy.config.drain-seconds=0',
-  ],
-  ...['--set', hasTls ? 'tls.enabled=true,metrics.enabled=true' : 'shards=3,replicas=1'],
+  '--set-file',
+  'auth.password=password',
+  '--set',
+  `${values},proxy.config.drain-seconds=0`,
 ];
 const pods = new Pods(network, render(...flags));
 const secret = (key: string, name?: string): string =>
   atob(find(pods.objects, 'Secret', name).data[key]);
 
-function connect(host = SERVICE): Redis {
+function login(): RedisOptions {
   const tls = hasTls && { tls: { ca: secret('ca.crt', 'slotmesh-tls'), servername: SERVICE } };
-  return new Redis({ host, password: secret('password'), connectTimeout: 1000, ...tls });
+  return { password: secret('password'), connectTimeout: 2000, socketTimeout: 30_000, ...tls };
+}
+
+const connect = (host = SERVICE): Redis => new Redis({ host, ...login() });
+const progress = (): Promise<unknown> => Promise.all(writers.map((one) => one.progress()));
+
+async function stopWriters(): Promise<void> {
+  for (const writer of writers.splice(0)) {
+    await writer.stop();
+    acknowledged.push(...writer.acknowledged);
+  }
 }
 
 async function ask(host: string, command: string, ...args: string[]): Promise<string> {
@@ -38,10 +59,10 @@ async function ask(host: string, command: string, ...args: string[]): Promise<st
   return String(await client.call(command, ...args).finally(() => client.disconnect()));
 }
 
-async function install(): Promise<Writer> {
+async function install(): Promise<void> {
   await pods.start([...pods.nodes, PROXY]);
   const startedMs = performance.now();
-  const writer = new Writer('client', connect);
+  const writer = new Writer('proxied', connect);
   await until('the first write', () => writer.acknowledged.length > 0);
   const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
   console.log(`${pods.nodes.length} nodes served ${seconds} s after the last start`);
@@ -51,7 +72,12 @@ async function install(): Promise<Writer> {
     const line = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
     assert(!line.includes(PASSWORD) && !line.includes(secret('bus-secret')), line);
   }
-  return writer;
+  const seeds = pods.nodes.slice(0, 3).map((host) => ({ host, port: 6379 }));
+  // As docs/clients.md advises.
+  const redisOptions = { ...login(), disconnectTimeout: 100 };
+  const options = { retryDelayOnFailover: 0, slotsRefreshInterval: 1000, redisOptions };
+  writers.push(writer, new Writer('direct', () => new Cluster(seeds, options)));
+  await progress();
 }
 
 /** `helm template` cannot look up the installed Secrets, so they are carried over here. kubernetes/install-scene.ts checks the lookup. */
@@ -97,7 +123,7 @@ async function expectShape(shards: number): Promise<void> {
   }
 }
 
-async function replaceAndScale(writer: Writer): Promise<void> {
+async function replaceVolumes(): Promise<void> {
   let stops = 0;
   await pods.roll(pods.nodes, async (pod) => {
     const signal = stops++ % 2 === 0 ? 'SIGKILL' : 'SIGTERM';
@@ -107,17 +133,20 @@ async function replaceAndScale(writer: Writer): Promise<void> {
     await pod.host.stop(signal);
     pod.deleteVolume();
   });
-  await eventually('no ghost', () => expectShape(3), PROBING);
-  for (const [block, shards] of [4, 3].entries()) {
-    await writer.progress();
-    await follow('Change the size', block);
-    await eventually(`${shards} shards`, () => expectShape(shards), PROBING);
-  }
-  await writer.progress();
-  await writer.stop();
+  const { shards } = find(pods.objects, 'ConfigMap', 'slotmesh-shape').data;
+  await eventually('no ghost', () => expectShape(Number(shards)), PROBING);
+  await progress();
 }
 
-async function changePassword(writer: Writer): Promise<void> {
+async function scale(): Promise<void> {
+  for (const [block, shards] of [4, 3].entries()) {
+    await follow('Change the size', block);
+    await eventually(`${shards} shards`, () => expectShape(shards), PROBING);
+    await progress();
+  }
+}
+
+async function changePassword(): Promise<void> {
   const [node] = pods.nodes;
   assert.match(
     await ask(node, 'INFO', 'server', 'slotmesh'),
@@ -130,8 +159,9 @@ async function changePassword(writer: Writer): Promise<void> {
   );
 
   await follow('Change the password');
-  await writer.progress();
-  await writer.stop();
+  await progress();
+  await stopWriters();
+  writers.push(new Writer('renewed', connect));
   await follow('Change the password', 1);
   for (const host of [...pods.nodes, SERVICE]) {
     await eventually('the old password ends', () =>
@@ -142,12 +172,13 @@ async function changePassword(writer: Writer): Promise<void> {
 }
 
 await network.play(async () => {
-  const writer = await install();
-  await (hasTls ? changePassword : replaceAndScale)(writer);
-  await expectKeys(connect(), writer.acknowledged);
+  await install();
+  for (const act of acts) await act();
+  await stopWriters();
+  await expectKeys(connect(), acknowledged);
   await follow('Back up');
   await ask(SERVICE, 'FLUSHALL');
   await follow('Restore');
-  await expectKeys(connect(), writer.acknowledged);
-  console.log(`found all ${writer.acknowledged.length} acknowledged writes`);
+  await expectKeys(connect(), acknowledged);
+  console.log(`found all ${acknowledged.length} acknowledged writes`);
 });

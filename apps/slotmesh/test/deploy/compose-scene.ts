@@ -1,4 +1,4 @@
-// The commands and health checks of compose.yaml, as Compose reads them. scenes.test.ts runs this.
+// The commands and health checks of compose.yaml, as Compose reads them. main.ts runs this.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,39 +1,20 @@
-// Runs what the chart, compose.yaml and kubernetes.yaml would start, as real processes in network namespaces.
+// The two short scenes of deploy/, with real processes in network namespaces. main.ts runs all of them.
 
 import { existsSync } from 'node:fs';
-import { expect, it } from 'vitest';
-import { COMPOSE, HELM } from '../../../../scripts/testing/deploy-tools.ts';
+import { beforeEach, expect, it } from 'vitest';
+import { HELM } from '../../../../scripts/testing/deploy-tools.ts';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { runScene } from '../runbooks/run-scene.ts';
 
-const LONG = { timeout: 900_000 };
-const NOTHING_LOST = /^found all [1-9]\d* acknowledged writes$/m;
 const scene = (name: string): URL => new URL(`${name}-scene.ts`, import.meta.url);
 
-it.for([
-  ['six nodes form, replace every volume, grow and shrink', 'shards'],
-  ['three nodes with TLS change their password', 'tls'],
-])('the chart: %s', LONG, async ([, variant], { skip }) => {
-  needProgram(HELM.name, existsSync(HELM.command), skip);
-  const output = await runScene(skip, scene('chart'), variant);
-  expect(output).toMatch(NOTHING_LOST);
-  console.log(/.* after the last start/.exec(output)?.[0]);
-});
+beforeEach(({ skip }) => needProgram(HELM.name, existsSync(HELM.command), skip));
 
-it(
-  'compose.yaml forms a cluster that outlasts a crash of all containers',
-  LONG,
-  async ({ skip }) => {
-    needProgram(COMPOSE.name, existsSync(COMPOSE.command), skip);
-    expect(await runScene(skip, scene('compose'))).toMatch(NOTHING_LOST);
-  },
-);
+it('the chart forms a cluster that outlasts the loss of each volume', async ({ skip }) => {
+  const output = await runScene(skip, scene('chart'), 'default');
+  expect(output).toMatch(/^found all [1-9]\d* acknowledged writes$/m);
+}, 900_000);
 
-it(
-  'the probes and the hook of kubernetes.yaml work with other settings',
-  LONG,
-  async ({ skip }) => {
-    needProgram(HELM.name, existsSync(HELM.command), skip);
-    expect(await runScene(skip, scene('statefulset'))).toContain('A node is alive');
-  },
-);
+it('the probes and the hook of kubernetes.yaml work with other settings', async ({ skip }) => {
+  expect(await runScene(skip, scene('statefulset'))).toContain('A node is alive');
+}, 900_000);
