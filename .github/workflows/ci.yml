@@ -94,6 +94,22 @@ jobs:
             npm run simulate -- --mutants
           fi
 
+  deploy:
+    name: Scenes of the deployments
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      - name: Allow the network namespaces of the scenes
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: PATH="$PATH:$CONDA/bin" npm run test:deploy
+
   site:
     name: Site
     runs-on: ubuntu-24.04

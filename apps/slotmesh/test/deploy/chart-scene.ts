@@ -2,7 +2,7 @@
 // proxy and directly. The argument names one of `VARIANTS`.
 
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { Cluster, Redis, type RedisOptions } from 'ioredis';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { PASSWORD, runbook } from '../runbooks/files.ts';
@@ -60,18 +60,16 @@ async function ask(host: string, command: string, ...args: string[]): Promise<st
 }
 
 async function install(): Promise<void> {
-  await pods.start([...pods.nodes, PROXY]);
-  const startedMs = performance.now();
+  const startedMs = await pods.start([...pods.nodes, PROXY]);
   const writer = new Writer('proxied', connect);
   await until('the first write', () => writer.acknowledged.length > 0);
   const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
   console.log(`${pods.nodes.length} nodes served ${seconds} s after the last start`);
   await pods.untilReady([...pods.nodes, PROXY]);
   for (const name of [pods.nodes[0], PROXY]) await pods.probe(name, 'livenessProbe');
-  for (const pid of readdirSync('/proc').filter(Number)) {
-    const line = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-    assert(!line.includes(PASSWORD) && !line.includes(secret('bus-secret')), line);
-  }
+  const { output: lines } = await shell('cat /proc/[0-9]*/cmdline');
+  assert.match(lines, /slotmesh/);
+  assert(!lines.includes(PASSWORD) && !lines.includes(secret('bus-secret')), lines);
   const seeds = pods.nodes.slice(0, 3).map((host) => ({ host, port: 6379 }));
   // As docs/clients.md advises.
   const redisOptions = { ...login(), disconnectTimeout: 100 };

@@ -57,9 +57,12 @@ export class Pods {
     return container;
   }
 
-  async start(names: readonly string[]): Promise<void> {
+  /** Returns `performance.now()` of the moment at which the processes were started. */
+  async start(names: readonly string[]): Promise<number> {
     for (const name of names) await this.#create(name);
+    const startedMs = performance.now();
     await Promise.all(names.map((name) => this.get(name).start()));
+    return startedMs;
   }
 
   /** Rejects if the probe fails. */

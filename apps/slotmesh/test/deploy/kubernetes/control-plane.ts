@@ -64,7 +64,7 @@ export async function startControlPlane(): Promise<void> {
     `--etcd-servers http://127.0.0.1:2379 --bind-address 127.0.0.1 --advertise-address 127.0.0.1
     --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/24 --token-auth-file tokens.csv
     --tls-cert-file ${serverCert} --tls-private-key-file ${serverKey} --service-account-issuer ${SERVER}
-    --service-account-key-file ${serverKey} --service-account-signing-key-file ${serverKey}
+    --service-account-key-file ${serverCert} --service-account-signing-key-file ${serverKey}
     --disable-admission-plugins TaintNodesByCondition --feature-gates PodTopologyLabelsAdmission=true`,
   );
   await eventually('the API server', () => api('GET', '/api/v1/namespaces/default'), {
