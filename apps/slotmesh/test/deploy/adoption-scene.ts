@@ -86,6 +86,6 @@ async function adopt(released: string, name: string, shards: number, flags: stri
 await network.play(async () => {
   mkdirSync('release');
   const released = `${process.execPath} ${await buildReleasedServer(RELEASE, resolve('release'))}`;
-  await adopt(released, 'plain', 3, '--replicas 1');
-  await adopt(released, 'durable', 1, '--replicas 2 --durable');
+  if (process.argv[2] === 'adoption') await adopt(released, 'plain', 3, '--replicas 1');
+  else await adopt(released, 'durable', 1, '--replicas 2 --durable');
 });

@@ -21,6 +21,7 @@ const SCENES = [
   { name: 'compose', file: 'compose-scene.ts', programs: [COMPOSE] },
   { name: 'statefulset', file: 'statefulset-scene.ts', programs: [HELM] },
   { name: 'adoption', file: 'adoption-scene.ts', programs: [] },
+  { name: 'adoption-durable', file: 'adoption-scene.ts', programs: [] },
   { name: 'kubernetes', file: 'kubernetes/install-scene.ts', programs: [HELM, API_SERVER, ETCD] },
 ];
 
