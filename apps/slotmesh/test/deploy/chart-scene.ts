@@ -39,7 +39,7 @@ const pods = new Pods(network, render(...flags));
 const secret = (key: string, name?: string): string =>
   atob(find(pods.objects, 'Secret', name).data[key]);
 
-function login(): RedisOptions {
+function login(): Omit<RedisOptions, 'replyMapping'> {
   const tls = hasTls && { tls: { ca: secret('ca.crt', 'slotmesh-tls'), servername: SERVICE } };
   return { password: secret('password'), connectTimeout: 2000, socketTimeout: 30_000, ...tls };
 }
