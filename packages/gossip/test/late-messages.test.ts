@@ -86,6 +86,24 @@ describe('messages that are late or unexpected', () => {
     expect(bench.topology.isPrimary(b.node)).toBe(true);
   });
 
+  it.each([
+    ['are ignored if they were written during the election', {}, 0, true],
+    ['count a node timeout later', {}, 1.1, false],
+    ['count if they name a successor', { currentEpoch: 8, configEpoch: 8 }, 0, false],
+    ['count if they name another shard', { slots: SlotSet.of(9) }, 0, false],
+  ])('in which an elected node calls itself a replica %s', (_, change, timeouts, isVoter) => {
+    const bench = new Bench();
+    const a = bench.member('a');
+    bench.member('b');
+    const won = { currentEpoch: 7, configEpoch: 7, slots: SlotSet.of(1, 2, 3) };
+    const standing = { ...won, configEpoch: 3, replicaOf: id('b') };
+    bench.message(a.in, ping('ping', 'a', standing));
+    bench.message(a.in, ping('pong', 'a', won));
+    bench.nowMs += timeouts * bench.gossip.options.nodeTimeoutMs;
+    bench.message(a.out, ping('pong', 'a', { ...standing, ...change }));
+    expect(bench.topology.isVoter(a.node)).toBe(isVoter);
+  });
+
   it('do not undo a promotion with durable writes that was not saved when they were written', () => {
     const bench = new Bench();
     const a = bench.member('a');

@@ -13,7 +13,9 @@ import { checkCycle } from './replication-cycle.ts';
  * never below its own config epoch, so a header with a smaller one is older.
  *
  * A promoted replica has its new current epoch at once, but calls itself a replica until it has saved
- * its claim. With durable writes its flag shows that it is a primary already.
+ * its claim. With durable writes its flag shows that it is a primary already. Otherwise such a message
+ * gives the sender's slots to a primary with a smaller config epoch. An operator can bring that about
+ * too, so the message counts as stale only for a node timeout after the promotion.
  */
 export function isStaleConfig(
   context: GossipContext,
@@ -23,9 +25,12 @@ export function isStaleConfig(
   const { topology } = context;
   const knownEpoch = topology.configEpochOf(sender);
   if (header.currentEpoch < knownEpoch) return true;
-  const isPromoted =
-    header.replicaOf !== null && (header.messageFlags & MessageFlag.durableWrites) !== 0;
-  return isPromoted && header.configEpoch < knownEpoch && topology.isVoter(sender);
+  if (header.replicaOf === null || header.configEpoch >= knownEpoch) return false;
+  if (!topology.isVoter(sender)) return false;
+  if ((header.messageFlags & MessageFlag.durableWrites) !== 0) return true;
+  const promotedMs = context.promotedMs.get(sender) ?? Number.NEGATIVE_INFINITY;
+  if (context.nowMs - promotedMs > context.options.nodeTimeoutMs) return false;
+  return header.slots.intersection(topology.slotsOf(sender)).count > 0;
 }
 
 /** Takes over flags that a node may set about itself at any time. */
@@ -72,6 +77,7 @@ export function becomePrimary(context: GossipContext, node: NodeIndex): void {
   const { topology, dirty } = context;
   if (topology.primaryOf(node) !== NO_NODE) topology.setStatus(node, StatusBit.migrateTo, true);
   context.endCycle(node);
+  context.promotedMs.set(node, context.nowMs);
   topology.setPrimary(node);
   dirty.save = true;
   dirty.state = true;

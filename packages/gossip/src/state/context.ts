@@ -175,6 +175,8 @@ export class GossipContext {
   readonly disputes: Set<NodeIndex> = new Set();
   /** Keyed by claimant. */
   readonly settledClaims: Map<NodeIndex, SettledClaim> = new Map();
+  /** When this node learned that a replica had become a primary. */
+  readonly promotedMs: Map<NodeIndex, Millis> = new Map();
   readonly duplicates: DuplicateIdState;
   readonly votesAgainstUs: VotesAgainstUs = new Map();
   /**
@@ -359,6 +361,7 @@ export class GossipContext {
     this.refusals.forget(node);
     this.reconnectNow.delete(node);
     this.settledClaims.delete(node);
+    this.promotedMs.delete(node);
     this.endCycle(node);
     topology.removeNode(node);
     this.dirty.state = true;
