@@ -62,6 +62,8 @@ export class History {
   log: StreamLog | null = null;
   readonly #newId: () => string;
   #offset = 0;
+  /** The last part of the stream that has only keepalives. */
+  readonly #quiet = { id: NO_ID, start: 0, end: 0 };
   readonly #logBuffers: ReplicationOptions['logBuffers'];
 
   constructor(
@@ -176,6 +178,21 @@ export class History {
     writeNumber(to, at, db);
     log.commit(length);
     this.db = db;
+  }
+
+  /** Appends a PING or a GETACK, which change no data. */
+  appendKeepalive(bytes: Uint8Array): void {
+    const quiet = this.#quiet;
+    quiet.start = this.quietFrom(this.id, this.offset);
+    this.log?.append(bytes, 0, bytes.length);
+    quiet.id = this.id;
+    quiet.end = this.offset;
+  }
+
+  /** Where the keepalives that end at this position begin; `offset` itself if none are known. */
+  quietFrom(id: string, offset: number): number {
+    const quiet = this.#quiet;
+    return id === quiet.id && offset === quiet.end ? quiet.start : offset;
   }
 
   /** Appends one command as an array of bulk strings. */

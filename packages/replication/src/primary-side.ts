@@ -211,7 +211,7 @@ export class PrimarySide {
       this.#pingedMs = nowMs;
       // During a failover the new primary waits for an offset that must not move any more.
       if (this.table.attached.length > 0 && !this.isPaused) {
-        this.#context.history.log?.append(PING, 0, PING.length);
+        this.#context.history.appendKeepalive(PING);
       }
     }
     if (nowMs - this.#newlineMs >= KEEP_ALIVE_MS) {
@@ -266,7 +266,7 @@ export class PrimarySide {
     const { history, isPrimary, membership } = this.#context;
     this.wantsAcks = false;
     if (!isPrimary || (this.table.attached.length === 0 && membership === null)) return;
-    history.log?.append(GETACK, 0, GETACK.length);
+    history.appendKeepalive(GETACK);
     this.markOffset = history.offset;
   }
 

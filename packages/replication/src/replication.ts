@@ -435,6 +435,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return { id: history.id, offset: history.offset, streamDb: Math.max(history.db, 0) };
   }
 
+  /** The smallest offset that is known to have the same data as this position. @internal */
+  quietFrom({ id, offset }: SavedHistory): number {
+    return this.#context.history.quietFrom(id, offset);
+  }
+
   facts(nowMs: Millis): ReplicationFacts {
     return collectFacts(this.#context, this.#side, this.#link, nowMs);
   }

@@ -27,10 +27,11 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
   const topology = cluster?.topology;
   const primary = primaryAddress(config.text('replicaof'));
   const isReplica = topology === undefined ? primary !== null : topology.isReplica(topology.self);
-  const begin = (error: StartError | null, loaded: LoadedData | null): void => {
+  const begin = (error: StartError | null, inFiles: LoadedData | null): void => {
     if (error === null && server.state === 'starting') {
       parts.loaded?.();
       const copies = cluster?.features.all.find((one) => one instanceof CopyGuard);
+      const loaded = copies?.withStopOffset(inFiles) ?? inFiles;
       copies?.dataLoaded(loaded);
       replication.start(loaded?.history ?? null, isReplica);
       const isVouchedFor = persistence.guarantor?.dataLoaded(loaded) ?? false;

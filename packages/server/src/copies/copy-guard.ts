@@ -35,6 +35,7 @@ import {
   wasLeftBehind,
   withStartPoint,
 } from './start-points.ts';
+import { formatStopPoint, historyAtStop } from './stop-point.ts';
 
 /** Enough for replicas that are running to answer. */
 const SHORT_WAIT_MS = 1500;
@@ -102,6 +103,14 @@ export class CopyGuard implements ClusterFeature {
 
   // ---- life --------------------------------------------------------------------------------------------------------
 
+  /** Gives an RDB file the offset of the last stop, if it lacks only keepalives. */
+  withStopOffset(data: LoadedData | null): LoadedData | null {
+    const { loadedStop } = this.#parts.file;
+    if (data === null || data.isAppended || data.isRollback || loadedStop === undefined)
+      return data;
+    return { ...data, history: historyAtStop(loadedStop, data.history) ?? data.history };
+  }
+
   /** To be called before replication starts. */
   dataLoaded(data: LoadedData | null): void {
     const { cluster, file, host } = this.#parts;
@@ -116,9 +125,10 @@ export class CopyGuard implements ClusterFeature {
       this.#starts = withStartPoint(earlier, { history, wallMs: host.time.wallMs() });
     }
     this.#copy = new LoadedCopy(history);
-    const hasStopped = file.loadedStop !== undefined;
+    const { loadedStop } = file;
+    const hasStopped = loadedStop !== undefined;
     const isFromRdb = data !== null && data.isAppended !== true;
-    this.#isRestore = isFromRdb && hasStopped && file.loadedStop !== positionText(history);
+    this.#isRestore = isFromRdb && hasStopped && historyAtStop(loadedStop, history) === undefined;
     this.#awaits = (data?.mayBeBehind ?? !hasStopped) ? 'all' : 'working';
   }
 
@@ -133,7 +143,8 @@ export class CopyGuard implements ClusterFeature {
     const { persistence, replication } = this.#parts.server;
     this.#setAside.cancel();
     if (!isClean || replication.role !== 'primary') return;
-    this.#stopped = positionText(persistence.finalHistory ?? replication.savedHistory());
+    const history = persistence.finalHistory ?? replication.savedHistory();
+    this.#stopped = formatStopPoint(history, history === null ? 0 : replication.quietFrom(history));
   }
 
   saving(): Partial<NodesConf> {
@@ -413,8 +424,4 @@ export class CopyGuard implements ClusterFeature {
     // The next command of this turn must not write.
     cluster.settle();
   }
-}
-
-function positionText(history: SavedHistory | null): string {
-  return history === null ? 'none' : `${history.id}/${history.offset}`;
 }

@@ -447,6 +447,11 @@ export class NodeReplication implements ReplicationPort, Stage {
     return this.copies === null ? known : this.copies.historyToSave(known);
   }
 
+  /** See `Replication`. */
+  quietFrom(history: SavedHistory): number {
+    return this.#machine.quietFrom(history);
+  }
+
   replicasAt(offset: number): number {
     return this.#machine.countAcked(offset);
   }

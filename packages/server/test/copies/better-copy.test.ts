@@ -157,6 +157,35 @@ describe('a primary with worse files steps down', () => {
   });
 });
 
+describe.each(['RDB', 'durable, RDB'])('%s: a primary that stops without a save', (mode) => {
+  function restarted(command: string): Shard {
+    const shard = new Shard({ ...MODES[mode], directives: { 'repl-ping-replica-period': '1' } });
+    const { replication } = shard.nodes[0].server;
+    const savedOffset = replication.offset;
+    shard.advance(2500);
+    shard.ask(0, command);
+    shard.advance(2500);
+    expect(replication.offset).toBeGreaterThan(savedOffset);
+    shard.stop(0, 'NOSAVE');
+    shard.start(0);
+    return shard;
+  }
+
+  it('has the data of its replicas if only keepalives have followed its last save', () => {
+    const shard = restarted('LLEN b');
+    expect(shard.whole()).toEqual(ALL);
+    expect(shard.shard.flatMap((node) => shard.setAside(node))).toEqual([]);
+    // With durable writes the keepers replace a stopped primary at once.
+    if (mode !== 'RDB') return;
+    expect(shard.primary).toBe(0);
+    expect(shard.ask(0, 'INFO stats')).toContain('sync_full:0');
+  });
+
+  it('steps down if a write is between the keepalives', () => {
+    expect(restarted('RPUSH b entry').whole()).toEqual([21, 21, 21]);
+  });
+});
+
 describe('a better copy that comes late', () => {
   function late(mode: string, damage: string): Shard {
     const shard = new Shard({ ...MODES[mode], primaries: 3, replicas: 1 });
