@@ -92,15 +92,15 @@ export interface DataGuarantor {
 
 export class Persistence implements PersistencePort {
   guarantor: DataGuarantor | null = null;
-  /** The server is shutting down, so `rdb-key-save-delay` does not apply. */
+  /** The server is shutting down. */
   isEnding = false;
-  /** The shutdown waits for nothing but its files. */
+  /** The shutdown waits for nothing but its files, so `rdb-key-save-delay` does not apply. */
   isFinishing = false;
   /** The replication history in the last snapshot of a shutdown. A replica can still be promoted afterwards, which gives it a new one. */
   finalHistory: SavedHistory | null = null;
   /** For every snapshot: see {@link KeyPace}. */
   readonly keyDelayMs = (): number =>
-    this.isEnding ? 0 : keyDelayMs(this.#parts.config, 'rdb-key-save-delay');
+    this.isFinishing ? 0 : keyDelayMs(this.#parts.config, 'rdb-key-save-delay');
   readonly #parts: PersistenceParts;
   readonly #rules: SaveRules;
   readonly #bound: SnapshotBound;

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { LoneServer } from '../support/lone-server.ts';
+import { Machines } from '../support/machines.ts';
 
 const config = 'enable-debug-command yes';
 
@@ -39,4 +40,18 @@ it('FLUSHALL cancels a save, and with save rules the keys do not come back', () 
   node.time.advance(1000);
   expect(node.run('INFO persistence')).toContain('rdb_changes_since_last_save:0');
   expect(LoneServer.running({ after: node }).run('DBSIZE')).toBe(':0\r\n');
+});
+
+it('a snapshot for a replica stays slow while a shutdown waits, and the final save does not', () => {
+  const machines = new Machines(['rdb-key-save-delay 100000000\nshutdown-timeout 2'], 1);
+  for (const key of 'abc') machines.call(0, `SET ${key} 1`);
+  const replica = machines.add('', '10.0.0.1');
+  machines.call(replica, 'CLUSTER MEET 10.0.0.0 6379');
+  machines.time.advance(2000);
+  machines.call(replica, `CLUSTER REPLICATE ${machines.call(0, 'CLUSTER MYID')}`);
+  machines.time.advance(2000);
+  machines.call(0, 'SET d 1');
+  machines.call(0, 'SHUTDOWN SAVE');
+  expect(machines.log(0).join('\n')).toMatch(/0 of 1 replicas are in sync.*DB saved on disk/s);
+  expect(machines.call(replica, 'DBSIZE')).toBe(0);
 });
