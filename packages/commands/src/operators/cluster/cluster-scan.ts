@@ -4,7 +4,7 @@
 // Keys of an open slot move from the source to the target. So the source is scanned first and the target afterwards, and no key is
 // missed. The cursors of the second part begin with AT_TARGET, and the source answers them with ASK.
 
-import { keyForSlot, keySlotOfRange, SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { keySlotOfRange, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { NO_NODE, type Topology } from '@slotmesh/topology';
 import { latin1Of } from '../../bytes/bytes.ts';
@@ -15,6 +15,7 @@ import type { CommandContext } from '../../engine/context.ts';
 import { redirectionText } from '../../engine/routing.ts';
 import { slotOfPattern } from '../../generic/keys/pattern-slot.ts';
 import { collectMatches } from '../../generic/keys/scan.ts';
+import { tagOfSlot } from './slot-tags.ts';
 
 const END = '0';
 const AT_TARGET = 't';
@@ -107,5 +108,5 @@ function isServed(topology: Topology, slot: number): boolean {
 }
 
 function cursorOf(slot: number, owner = '0', position = 0n): string {
-  return `${owner}-{${keyForSlot(slot)}}-${position}`;
+  return `${owner}-{${tagOfSlot(slot)}}-${position}`;
 }
