@@ -157,7 +157,8 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     if (topology.primaryOf(topology.self) === node) return;
     // A shard with durable writes outlasts its last slot: its record may still have slots, or wait for the end of a move.
     if (this.#isOfOtherShard(node) && this.#facts.isMember() !== null) return;
-    this.#follow(node, 'slotsTaken', effects);
+    const isSubReplica = topPrimaryOf(topology, topology.self) === node;
+    this.#follow(node, isSubReplica ? 'subReplica' : 'slotsTaken', effects);
   }
 
   #isOfOtherShard(node: NodeIndex): boolean {

@@ -50,6 +50,16 @@ describe('a replica whose primary was replaced', () => {
     expect(followed(bench)).toBe(primary);
   });
 
+  it.each([
+    [false, 'slotsTaken'],
+    [true, 'subReplica'],
+  ])('its primary follows the new owner already: %s, reports %s', (isFollowing, reason) => {
+    const bench = replica();
+    const node = replaceA(bench, 'a');
+    if (isFollowing) bench.topology.setReplicaOf(bench.node('a'), node);
+    expect(bench.input({ kind: 'replaced', node })[0]).toMatchObject({ notice: { reason } });
+  });
+
   it('ignores that news about a replica, or about the primary that it follows', () => {
     const bench = replica();
     for (const node of [addReplica(bench.topology, 'e', 'b'), bench.node('a')]) {

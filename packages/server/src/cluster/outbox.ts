@@ -3,6 +3,7 @@
 //
 // Votes and requests for votes are promises in themselves. They leave when their batch has been saved, and never if that fails.
 
+import { busMessageBytes } from '@slotmesh/cluster-bus';
 import type { ClusterEffect, RoleEffect } from '@slotmesh/cluster-core';
 import type { EffectSink } from '@slotmesh/machine';
 
@@ -34,6 +35,8 @@ function isPromise(effect: ClusterEffect): boolean {
 }
 
 export class Outbox implements EffectSink<ClusterEffect> {
+  /** The size of the published messages in the batch, for all their links. A transaction or a script can queue many. */
+  publishedBytes = 0;
   readonly #actions: OutboxActions;
   #batch: ClusterEffect[] = [];
   #promised: Promised[] = [];
@@ -44,6 +47,9 @@ export class Outbox implements EffectSink<ClusterEffect> {
 
   readonly push = (effect: ClusterEffect): void => {
     this.#batch.push(effect);
+    if (effect.kind === 'send' && 'channel' in effect.message) {
+      this.publishedBytes += busMessageBytes(effect.message);
+    }
   };
 
   /** Carries out the batch. */
@@ -51,6 +57,7 @@ export class Outbox implements EffectSink<ClusterEffect> {
     if (this.#batch.length === 0) return;
     const batch = this.#batch;
     this.#batch = [];
+    this.publishedBytes = 0;
     const saves = batch.some(({ kind }) => kind === 'persist');
     const position = saves ? this.#actions.save(batch.some(isPromise)) : null;
     for (const effect of batch) {

@@ -20,6 +20,14 @@ it('counts the bytes of published messages on both sides, until CONFIG RESETSTAT
   expect(counter(machines, 0, 'messages_publish_sent')).toBe(0);
 });
 
+it('counts published messages as memory of the links until they have left', () => {
+  const machines = new Machines(['', ''], 2);
+  const bytesIn = (info: unknown) => Number(/mem_cluster_links:(\d+)/.exec(String(info))?.[1]);
+  const script = "redis.call('PUBLISH', 'c', ARGV[1]); return redis.call('INFO', 'memory')";
+  expect(bytesIn(machines.call(0, ['EVAL', script, '0', 'x'.repeat(9000)]))).toBeGreaterThan(9000);
+  expect(bytesIn(machines.call(0, 'INFO memory'))).toBe(0);
+});
+
 it('pings more often with cluster-ping-interval', () => {
   const machines = new Machines(['cluster-ping-interval 100', ''], 2);
   const [eager, usual] = [0, 1].map((i) => counter(machines, i, 'messages_ping_sent'));
@@ -72,4 +80,15 @@ it('lists a replica that was reset as a shard of its own', () => {
   machines.call(2, 'CLUSTER RESET');
   machines.time.advance(NODE_TIMEOUT_MS);
   for (const i of [0, 1]) expect(machines.call(i, 'CLUSTER SHARDS')).toHaveLength(3);
+});
+
+it('logs each PING and PONG with its receiver, but only at the level debug', () => {
+  const machines = new Machines(['', 'loglevel debug\ncluster-announce-human-nodename one'], 2);
+  const [zero, one] = [0, 1].map((i) => machines.call(i, 'CLUSTER MYID'));
+  const log = (i: number) => machines.log(i).join('\n');
+  expect(log(0)).not.toContain('packet to node');
+  machines.call(0, 'CONFIG SET loglevel debug');
+  machines.time.advance(NODE_TIMEOUT_MS);
+  expect(log(0)).toContain(`Sending ping packet to node ${one} (one) `);
+  expect(log(1)).toContain(`Sending pong packet to node ${zero} (10.0.0.0:6379) `);
 });
