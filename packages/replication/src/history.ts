@@ -60,6 +60,8 @@ export class History {
   /** The database that the stream has selected at its end. */
   db: number = NO_DB;
   log: StreamLog | null = null;
+  /** The size of all SELECTs that this node has appended. */
+  selectBytes = 0;
   readonly #newId: () => string;
   #offset = 0;
   /** The last part of the stream that has only keepalives. */
@@ -177,6 +179,7 @@ export class History {
     const at = writeHeader(to, log.writeAt + SELECT.length, DOLLAR, digits(db));
     writeNumber(to, at, db);
     log.commit(length);
+    this.selectBytes += length;
     this.db = db;
   }
 

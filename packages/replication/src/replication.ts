@@ -309,6 +309,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#context.history.offset;
   }
 
+  /** The size of all SELECTs that this node has appended. @internal */
+  get selectBytes(): number {
+    return this.#context.history.selectBytes;
+  }
+
   get id(): string {
     return this.#context.history.id;
   }

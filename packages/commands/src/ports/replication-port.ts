@@ -135,6 +135,8 @@ export interface ReplicationPort {
   readonly isTorn?: boolean;
   /** Online replicas that have acknowledged something within `min-replicas-max-lag`. */
   readonly goodReplicaCount: number;
+  /** The size of all SELECTs that this node has put into its stream. */
+  readonly selectBytes?: number;
 
   // ---- questions -------------------------------------------------------------------------------------------------
 

@@ -442,6 +442,10 @@ export class NodeReplication implements ReplicationPort, Stage {
     return this.#machine.completeUntilMs;
   }
 
+  get selectBytes(): number {
+    return this.#machine.selectBytes;
+  }
+
   savedHistory(): SavedHistory | null {
     const known = this.#machine.savedHistory();
     return this.copies === null ? known : this.copies.historyToSave(known);

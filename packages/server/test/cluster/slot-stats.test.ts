@@ -19,10 +19,7 @@ it('counts by slot from the start, on a primary and its replica, and anew after 
       figures[figures.findIndex((one) => one instanceof Uint8Array && text(one) === name) + 1];
     return [figure('network-bytes-in'), figure('network-bytes-out')];
   };
-  // The stream begins with a SELECT.
-  cluster.call(0, 'SET', 'b', 'value');
-  cluster.call(0, 'CONFIG', 'RESETSTAT');
-  cluster.call(3, 'CONFIG', 'RESETSTAT');
+  // The stream begins with a SELECT, which does not count.
   cluster.call(0, 'SET', 'b', 'value');
   cluster.advance(100);
   expect(traffic(0)).toEqual([SET_BYTES, OK_BYTES + SET_BYTES]);

@@ -84,7 +84,7 @@ export class SlotStats {
     const { topology, replication } = this.#sources;
     if (topology.revision !== this.#revision) this.#followOwner(topology);
     this.#replyStart = session.reply.length;
-    this.#streamStart = replication?.offset ?? 0;
+    this.#streamStart = replication === null ? 0 : commandBytes(replication);
     this.#innerSlot = NO_SLOT;
   }
 
@@ -170,7 +170,7 @@ export class SlotStats {
   #streamBytes(): number {
     const { replication } = this.#sources;
     if (replication === null) return 0;
-    return (replication.offset - this.#streamStart) * replication.goodReplicaCount;
+    return (commandBytes(replication) - this.#streamStart) * replication.goodReplicaCount;
   }
 
   /** The table has changed: slots with another owner than before start again. */
@@ -190,4 +190,9 @@ export class SlotStats {
       this.#counters.fill(0, start << SLOT_BITS, (end + 1) << SLOT_BITS);
     }
   }
+}
+
+/** A SELECT in the stream serves all later commands, so it counts for no slot. */
+function commandBytes(replication: ReplicationPort): number {
+  return replication.offset - (replication.selectBytes ?? 0);
 }
