@@ -532,11 +532,6 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     return node !== NO_NODE && !this.topology.hasStatus(node, StatusBit.handshake);
   }
 
-  /** The node at the other end of a link; {@link NO_NODE} if it is not known. */
-  nodeOfLink(link: LinkId): NodeIndex {
-    return this.#gossip.links.nodeOf(link);
-  }
-
   /** Whether this node has an open link to a member that is a node of this project. */
   reachesOwnKind(node: NodeIndex): boolean {
     return this.#gossip.reachesOwnKind(node);

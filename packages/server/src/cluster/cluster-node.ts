@@ -42,13 +42,13 @@ import { OutputQueue } from '../runtime/output-queue.ts';
 import { secretRandom } from '../runtime/random.ts';
 import { RepeatFilter } from '../runtime/repeat-filter.ts';
 import type { Stage, Turn } from '../runtime/turn.ts';
-import { ClusterLog } from './cluster-log.ts';
 import { clusterOptions } from './cluster-options.ts';
 import type { CopiesPort } from './copies-port.ts';
 import { Departure } from './departure.ts';
 import { EventFeed } from './event-feed.ts';
 import type { DurableWrites, SelfManagement } from './feature-ports.ts';
 import { Features, MODULE_ID } from './features.ts';
+import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
 import type { TableFile } from './table-file.ts';
 
@@ -160,13 +160,11 @@ export class ClusterNode implements ClusterPort, Stage {
           if (!this.#isClosed) parts.guard.run('shutting down', task);
         }),
     });
-    const clusterLog = new ClusterLog(this.core, config, log);
     this.#outbox = new Outbox({
       save: (isAwaited) => (isAwaited ? this.save() : this.#saveSoon()),
       link: (effect) => {
         if (effect.kind === 'send') {
           instruments.cluster?.sending(effect.link, effect.message);
-          clusterLog.sending(effect.link, effect.message);
           this.bus.send(effect.link, effect.message);
         } else if (effect.kind === 'connect') this.bus.connect(effect.link, effect.address);
         else this.bus.disconnect(effect.link);
@@ -180,7 +178,8 @@ export class ClusterNode implements ClusterPort, Stage {
         parts.heartbeat.noteEvent();
         instruments.cluster?.noticed(notice);
         this.events.add(notice);
-        clusterLog.notice(notice);
+        const [level, line] = wordNotice(notice, namesIn(topology));
+        log[level](line);
       },
       role: (effect) => {
         for (const feature of this.features.all) feature.beforeRole?.(effect);
@@ -377,7 +376,8 @@ export class ClusterNode implements ClusterPort, Stage {
 
   /** Why nodes.conf cannot be saved; null: it can. */
   get saveError(): string | null {
-    return this.#parts.file.failure && fileFailureText(this.#parts.file.failure);
+    const { failure } = this.#parts.file;
+    return failure === null ? null : fileFailureText(failure);
   }
 
   // ---- events ------------------------------------------------------------------------------------------------------

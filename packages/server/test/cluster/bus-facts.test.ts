@@ -81,14 +81,3 @@ it('lists a replica that was reset as a shard of its own', () => {
   machines.time.advance(NODE_TIMEOUT_MS);
   for (const i of [0, 1]) expect(machines.call(i, 'CLUSTER SHARDS')).toHaveLength(3);
 });
-
-it('logs each PING and PONG with its receiver, but only at the level debug', () => {
-  const machines = new Machines(['', 'loglevel debug\ncluster-announce-human-nodename one'], 2);
-  const [zero, one] = [0, 1].map((i) => machines.call(i, 'CLUSTER MYID'));
-  const log = (i: number) => machines.log(i).join('\n');
-  expect(log(0)).not.toContain('packet to node');
-  machines.call(0, 'CONFIG SET loglevel debug');
-  machines.time.advance(NODE_TIMEOUT_MS);
-  expect(log(0)).toContain(`Sending ping packet to node ${one} (one) `);
-  expect(log(1)).toContain(`Sending pong packet to node ${zero} (10.0.0.0:6379) `);
-});
