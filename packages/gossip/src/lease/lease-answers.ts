@@ -41,6 +41,8 @@ export function answerMarks(
   // This node may vote against it at any moment, without waiting for the lease to expire.
   if (topology.hasStatus(node, StatusBit.steppedDown)) return MessageFlag.uncounted;
   if (asked !== null && isReplaced(context, node, asked)) return MessageFlag.uncounted;
+  // Both sides know that the slots of the vote are gone. Without a lease the node could never take new ones.
+  if (asked?.slots.count === 0 && !topology.isVoter(node)) return 0;
   const isInUse =
     topology.configEpochOf(node) < topology.votedEpoch(node) && topology.isPrimary(node);
   return isInUse ? MessageFlag.uncounted | MessageFlag.votedAgainst : 0;

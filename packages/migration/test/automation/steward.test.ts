@@ -294,6 +294,15 @@ describe('scale', () => {
     expect(field(site, 1, 'join_state')).toBe('retired');
   });
 
+  it('makes a shard of a former primary, against which the others have voted', () => {
+    const site = joined(2, 1);
+    const expectKeys = site.fill(10);
+    site.operate({ name: 'failover', node: site.name(2), becomes: 'primary', mode: 'safe' });
+    site.operate({ name: 'scale', shards: 4, replicas: 0 });
+    expect(shape(site)).toEqual(['1x41', '1x41', '1x41', '1x41']);
+    expectKeys();
+  });
+
   it('keeps a node of the list, so that blank nodes still find the cluster', () => {
     const site = joined(1, 2, { 'slotmesh-join': '10.0.0.3' });
     site.operate({ name: 'scale', replicas: 1 });

@@ -119,7 +119,7 @@ export class Steward {
 /** Gives a record to a cluster that was created by hand, once all its nodes run with `--join`. Flags never make it smaller. */
 function adoption(nodes: readonly SurveyedNode[], flags: StewardOptions['flags']): Step[] {
   const silent = nodes.find((node) => !isLive(node));
-  if (silent !== undefined) return waitFor(`an answer of ${silent.name}: ${silent.silence}`);
+  if (silent !== undefined) return waitFor(`${silent.name} to run with --join: ${silent.silence}`);
   const owners = ownersOf(nodes).length;
   const shards = Math.max(owners, flags.shards ?? 1);
   const present = nodes.filter(({ primary }) => primary !== null).length / Math.max(1, owners);
