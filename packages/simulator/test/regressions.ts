@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 124,
+    settings: { nodes: 6, voters: 3, configured: true },
+    what: 'A12: the data of a replica that was promoted without a backlog changed before it served, and were saved under their former history',
+  },
+  {
     seed: 141,
     settings: {
       ...{ faultyMs: 3750, start: 'files', workloads: ['writes'], operators: [] },

@@ -86,6 +86,7 @@ export class CopyGuard implements ClusterFeature {
   #needsHistory = false;
   #formerId: string | null = null;
   #changeCount = 0;
+  #changeCountAtLoad = 0;
   #wasServing = false;
   /** While this node is a replica: its primary, and whether that has stepped down. */
   #followed: { readonly node: NodeIndex; readonly hasSteppedDown: boolean } | null = null;
@@ -125,6 +126,7 @@ export class CopyGuard implements ClusterFeature {
       this.#starts = withStartPoint(earlier, { history, wallMs: host.time.wallMs() });
     }
     this.#copy = new LoadedCopy(history);
+    this.#changeCountAtLoad = this.#parts.server.keyspace.changeCount;
     const { loadedStop } = file;
     const hasStopped = loadedStop !== undefined;
     const isFromRdb = data !== null && data.isAppended !== true;
@@ -314,7 +316,12 @@ export class CopyGuard implements ClusterFeature {
     if (copy?.ownIds.has(historyId) && !copy.isChanged && !copy.isShared && !this.#isRestore) {
       // No replica knows the new id. After another restart this node must still recognize their history.
       this.#watchChanges();
-      if (!copy.isChanged && copy.offset === offset && this.#keepsLoaded(copy)) return copy.history;
+      // Without a log, expiry changes the data and not the offset.
+      const isUncounted = known === null && copy.history !== null;
+      const isAtOffset =
+        copy.offset === offset &&
+        !(isUncounted && this.#parts.server.keyspace.changeCount !== this.#changeCountAtLoad);
+      if (!copy.isChanged && isAtOffset && this.#keepsLoaded(copy)) return copy.history;
     }
     if (known !== null || role !== 'primary' || !(this.#needsHistory || offset > 0)) return known;
     // No other node has this id, so the uncounted writes do no harm. Its stamp shows that these data are newer than a former replica's.
