@@ -14,8 +14,13 @@ export class OwnTime {
 
   lap() {
     const before = { atMs: this.#atMs, waitedMs: this.#waitedMs, cpuMs: this.#cpuMs };
-    this.#atMs = performance.now();
-    this.#waitedMs = queue.waitedMs();
+    // A wait between the two readings would be subtracted from this lap, but be on the clock of the next one.
+    let waitedMs = this.#waitedMs;
+    do {
+      this.#waitedMs = waitedMs;
+      this.#atMs = performance.now();
+      waitedMs = queue.waitedMs();
+    } while (waitedMs !== this.#waitedMs);
     this.#cpuMs = cpuMs();
     const others = this.#waitedMs - before.waitedMs;
     return Math.max(0, Math.min(this.#atMs - before.atMs - others, this.#cpuMs - before.cpuMs));
