@@ -114,6 +114,17 @@ export class FollowedKeys implements ChangeListener {
 
   /** Follows a key that holds a large value: the one that its database has found last. */
   copy(batch: KeyBatchWriter, database: number, key: Uint8Array, isFirst: boolean): void {
+    this.#beginCopy(batch, database, key, isFirst);
+    this.follow(batch, database, key);
+  }
+
+  /** Like a first {@link copy}, but no changes follow. The caller sends the key again if it changes. */
+  copyOnce(batch: KeyBatchWriter, database: number, key: Uint8Array): void {
+    this.#beginCopy(batch, database, key, true);
+    batch.followKey(key, 0, key.length);
+  }
+
+  #beginCopy(batch: KeyBatchWriter, database: number, key: Uint8Array, isFirst: boolean): void {
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } =
       this.#server.databases[database];
     let value: Uint8Array | HeldValue;
@@ -128,7 +139,6 @@ export class FollowedKeys implements ChangeListener {
     this.#copies.push({ database, slot: keySlot(key), key, value, commands, isFirst, long: null });
     this.isUpToDate = false;
     batch.removeKey(key, 0, key.length);
-    this.follow(batch, database, key);
   }
 
   *#commandsFor(

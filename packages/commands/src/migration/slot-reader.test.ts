@@ -32,8 +32,8 @@ beforeEach(() => {
 });
 
 /** Moves the next batch, and returns its length. 0: there is none. */
-function move(): number {
-  const batch = reader.next(BATCH_BYTES);
+function move(bytesMax = BATCH_BYTES): number {
+  const batch = reader.next(bytesMax);
   if (batch === null) return 0;
   expect(link.run('CLUSTER', 'SYNCSLOTS', 'KEYS', `${++batches}`, batch)).toBe('+OK\r\n');
   return batch.length;
@@ -49,6 +49,44 @@ function expectSame(key = 'key'): void {
   expect(digest).not.toContain('0'.repeat(40));
   expect(link.run('DEBUG', 'DIGEST-VALUE', key)).toBe(digest);
 }
+
+describe('a medium collection', () => {
+  const SMALL_BATCH_BYTES = 8 * 1024;
+  const words = numbers.slice(0, 1000).map((number) => `1${number}.00000000001`);
+
+  test.each(['HSET', 'SADD', 'ZADD', 'RPUSH'])('of %s is divided if it exceeds a batch', (name) => {
+    client.run(name, 'key', ...words);
+    client.run('PEXPIREAT', 'key', '4102444800000');
+    while (move(SMALL_BATCH_BYTES) > 0);
+    expect(batches).toBeGreaterThan(3);
+    expect([reader.keysLeft, reader.keysSent, reader.isCopied]).toEqual([0, 1, true]);
+    expectSame();
+  });
+
+  test('is sent whole if it fits', () => {
+    client.run('RPUSH', 'key', ...words);
+    moveAll();
+    expect(batches).toBe(1);
+    expectSame();
+  });
+
+  test.each([
+    'RPUSH key x',
+    'LSET key -1 x',
+    'SET key x',
+    'DEL key',
+    'RENAME key {key}large',
+    'LMOVE {key}large key LEFT LEFT',
+  ])('may be changed between its parts by %s', (command) => {
+    client.run('RPUSH', 'key', ...words);
+    client.run('RPUSH', '{key}large', ...numbers);
+    move(SMALL_BATCH_BYTES);
+    expect(client.run(...command.split(' '))).not.toMatch(/^-/);
+    while (move(SMALL_BATCH_BYTES) > 0);
+    const digests = ['DEBUG', 'DIGEST-VALUE', 'key', '{key}large'];
+    expect(link.run(...digests)).toBe(client.run(...digests));
+  });
+});
 
 describe('a large collection', () => {
   test.each([

@@ -21,6 +21,13 @@ const KEYS_PER_STEP = 64;
 const KEY_BYTES = 128;
 /** The length of an entry that selects a database. */
 const SELECT_BYTES = 5;
+/** The target stores the elements of these types with the same code, whether they come in commands or in a payload. */
+const DIVISIBLE_KINDS: ReadonlySet<ValueKind> = new Set([
+  ValueKind.list,
+  ValueKind.hash,
+  ValueKind.set,
+  ValueKind.zset,
+]);
 
 /** Reads the keys of slots that move to another node, and what changes in them meanwhile. */
 export class SlotReader implements SlotSource, KeyObserver {
@@ -46,7 +53,7 @@ export class SlotReader implements SlotSource, KeyObserver {
   #keysSent = 0;
   /** How many of the keys that the slots had at the start are not copied yet; null before the start. Further keys are due to writes. */
   #originalKeysLeft: number | null = null;
-  /** Keys that the copy has passed when their batch was full, each as its {@link keyName}. */
+  /** Keys that the copy has passed when their batch had no room for them, each as its {@link keyName}. */
   #postponed: string[] = [];
   /** Keys that have changed since they were sent, by the same names. */
   readonly #changed = new ChangedKeys();
@@ -154,6 +161,11 @@ export class SlotReader implements SlotSource, KeyObserver {
     return Math.max(batch.length, this.#readBytes) >= this.#readBytesMax;
   }
 
+  /** The first batches are small, because the target may not have compiled its code yet. A whole collection would stall it. */
+  #exceedsBatch(kind: ValueKind, sizeBytes: number): boolean {
+    return sizeBytes > this.#readBytesMax && DIVISIBLE_KINDS.has(kind);
+  }
+
   /** Returns why the next entries are sent, or null if the target has been sent everything. */
   #addNext(batch: KeyBatchWriter): 'firstCopy' | 'change' | null {
     const followed = this.#followed;
@@ -207,7 +219,7 @@ export class SlotReader implements SlotSource, KeyObserver {
         .of(entry.kind)
         .size(valueBytes, valueStart, valueEnd);
       const isLarge = isLargeValue(entry.kind, sizeBytes);
-      if (isLarge || this.#isFull(batch)) {
+      if (isLarge || this.#isFull(batch) || this.#exceedsBatch(entry.kind, sizeBytes)) {
         const name = keyName(this.#database, latin1(keyBytes, keyStart, keyEnd));
         if (isLarge) this.#large.add(name);
         else this.#postponed.push(name);
@@ -245,6 +257,10 @@ export class SlotReader implements SlotSource, KeyObserver {
       // No key is followed while the slots are read. The copy could pass it later, and end that at the target.
       if (this.#areSlotsRead) this.#followed.copy(batch, number, key, purpose === 'firstCopy');
       else this.#large.add(name);
+      return;
+    }
+    if (purpose === 'firstCopy' && this.#exceedsBatch(foundKind, sizeBytes)) {
+      this.#followed.copyOnce(batch, number, key);
       return;
     }
     this.#keysSent++;
