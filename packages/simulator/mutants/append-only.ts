@@ -220,7 +220,8 @@ const ROWS: readonly Row[] = [
       replace: '',
     },
     options: runs(5, 'always', 'failover', 'hanging-disk'),
-    foundBy: ['P10'],
+    // P9 notices the lost write first if the former primary still has it.
+    foundBy: ['P10', 'P9'],
     seedsMean: 8,
   },
   {

@@ -1,7 +1,7 @@
 // Mutants of collections: what replicas are told of their changes, and how snapshots and slots that move get them.
 
 import type { Mutant } from './mutant.ts';
-import { COLLECTED, COLLECTIONS_MIGRATED } from './settings.ts';
+import { COLLECTED, UNCOMPRESSED_MIGRATED } from './settings.ts';
 
 export const COLLECTIONS: readonly Mutant[] = [
   {
@@ -70,9 +70,9 @@ export const COLLECTIONS: readonly Mutant[] = [
           'if (payload.length < 1000) batch.addCollection(keyBytes, keyStart, keyEnd, payload, expireAtMs);',
       },
     ],
-    options: COLLECTIONS_MIGRATED,
+    options: UNCOMPRESSED_MIGRATED,
     foundBy: ['C3'],
-    seedsMean: 8,
+    seedsMean: 2.5,
     seedsMax: 40,
   },
 ];

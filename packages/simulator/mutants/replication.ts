@@ -1,7 +1,7 @@
 // Mutants of replication, and of what elections are told of it.
 
 import type { Mutant } from './mutant.ts';
-import { ELECTED, REPLICATED } from './settings.ts';
+import { DIVERGED, REPLICATED } from './settings.ts';
 
 export const REPLICATION: readonly Mutant[] = [
   {
@@ -32,7 +32,7 @@ export const REPLICATION: readonly Mutant[] = [
         replace: '',
       },
     ],
-    options: ELECTED,
+    options: DIVERGED,
     foundBy: ['A12', 'A13', 'Q5'],
     seedsMean: 2,
     seedsMax: 10,

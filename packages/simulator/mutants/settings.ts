@@ -182,6 +182,16 @@ export const RESTARTED: Options = {
   ],
 };
 
+/** Primaries are cut off and replaced while clients write. The backlog still has the writes since the election when they return. */
+export const DIVERGED: Options = {
+  ...REPLICATED,
+  replication: {
+    ...(REPLICATED.replication as SimulationOptions['replication']),
+    machine: { ...REPLICATED.replication?.machine, backlogBytes: 1024 * 1024 },
+  },
+  faults: [{ name: 'partition', everyMs: 4000, options: { modes: ['isolate'], timeoutsMax: 8 } }],
+};
+
 /** Nothing happens but one ordeal at the end. */
 export function enduring(ordeal: string): Options {
   const { cluster, replication } = ELECTED as Required<Options>;
@@ -320,6 +330,14 @@ export const COLLECTIONS_MIGRATED: Options = { ...MIGRATED, workloads: ELEMENTS 
  * and MIGRATE would put it in the place of the newer one, as in Redis.
  */
 export const COLLECTIONS_RESHARDED: Options = { ...RESHARDED, workloads: ELEMENTS };
+
+/** Slots with collections move between two shards. Nothing compresses their payloads, and no fault excuses a lost element. */
+export const UNCOMPRESSED_MIGRATED: Options = {
+  ...MIGRATED_IN_HANDOVERS,
+  ...orders(100, 'migrate-slots'),
+  directives: { rdbcompression: 'no' },
+  workloads: ELEMENTS,
+};
 
 /** Users and libraries change on both sides of partitions, while primaries fail. */
 export const DEFINED: Options = {
