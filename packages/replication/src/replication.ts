@@ -128,7 +128,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
         this.#follow(input.address, input.promotes ?? false);
         break;
       case 'followNobody':
-        if (!this.#context.isPrimary) this.#promote();
+        if (!this.#context.isPrimary || this.#isRestored) this.#promote();
         break;
       case 'pause':
         side.pause(input.isPaused);
@@ -231,6 +231,8 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     this.#link.followNobody();
     this.#context.isPrimary = true;
     history.promote();
+    // A restarted replica follows no node while its primary has no address.
+    if (this.#isRestored) this.#openLog(false);
     if (this.#context.membership !== null) this.#openLog(!this.#link.canContinue);
     const { id, secondId, secondOffset } = history;
     this.#context.notice({ kind: 'promoted', id, secondId, secondOffset });
@@ -435,7 +437,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
    */
   savedHistory(): SavedHistory | null {
     const { history, isPrimary } = this.#context;
-    const isKnown = isPrimary ? history.log !== null : this.#link.canContinue;
+    const isKnown = isPrimary ? history.log !== null || this.#isRestored : this.#link.canContinue;
     if (!isKnown) return null;
     return { id: history.id, offset: history.offset, streamDb: Math.max(history.db, 0) };
   }

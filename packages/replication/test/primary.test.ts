@@ -231,6 +231,16 @@ describe('a partial synchronization', () => {
     }
   });
 
+  it('of a restarted replica that has no address to follow, also after its promotion', () => {
+    const saved = { id: OLD_ID, offset: 587, streamDb: 0 };
+    const solo = new Solo({}, saved, true);
+    expect(solo.machine.savedHistory()).toEqual(saved);
+    solo.step({ kind: 'followNobody' });
+    solo.write('SET', 'a', '1');
+    expect(solo.machine.facts(0)).toMatchObject({ secondId: OLD_ID, secondOffset: 588 });
+    expect(solo.machine.offset).toBeGreaterThan(587);
+  });
+
   it('not by the name that a backlog had which is gone', () => {
     const solo = new Solo({ backlogTtlMs: 10_000 });
     solo.attach(1);

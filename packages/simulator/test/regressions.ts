@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 90_001_626,
+    settings: { join: true },
+    what: 'F6: a replica whose primary had no address saved its data without their history, and was no member after its next start',
+  },
+  {
     seed: 124,
     settings: { nodes: 6, voters: 3, configured: true },
     what: 'A12: the data of a replica that was promoted without a backlog changed before it served, and were saved under their former history',
