@@ -1,6 +1,12 @@
 // What happens to pods beside crashes and partitions. No fault here destroys the last copy of any data, so only the automation could.
 
-import { chosenRecords, holderOf, machineOf, replicasOf } from '../durable-writes/shards.ts';
+import {
+  chosenRecords,
+  hasQuorum,
+  holderOf,
+  machineOf,
+  replicasOf,
+} from '../durable-writes/shards.ts';
 import { drawCut, holdRoutes } from '../faults/cuts.ts';
 import { type Fault, fault, namesOf, startAll, timeouts } from '../faults/fault.ts';
 import { Timers } from '../story.ts';
@@ -29,10 +35,14 @@ function canSpareVolume(world: World, node: SimulatedNode): boolean {
     const mayRestart = names.some((name) => RESTARTS.includes(name));
     return Math.min(primaries.length, record.shards) >= 3 && !(mayRestart && isVoter(node));
   }
+  const stays = (id: string): boolean => active.some((one) => one !== node && one.id === id);
   const proposals = active.flatMap((one) => machineOf(one).proposal ?? []);
   return [...chosenRecords({ nodes: active }), ...proposals]
     .filter(({ phase }) => phase !== 'off')
-    .every(({ members }) => members.filter((one) => holderOf(world, one)).length > 1);
+    .every(
+      (one) =>
+        hasQuorum(one, stays) && one.members.filter((member) => holderOf(world, member)).length > 1,
+    );
 }
 
 export const POD_FAULTS: readonly Fault[] = [
