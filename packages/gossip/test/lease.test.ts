@@ -50,7 +50,7 @@ describe('an answer to a primary that this node has voted against', () => {
 
   it('is marked for receivers that know the flag, until their config epoch is that of the vote', () => {
     const bench = new Bench();
-    const a = bench.member('a');
+    const a = bench.member('a', SlotSet.of(1));
     bench.topology.currentEpoch = 7;
     bench.topology.lastVoteEpoch = 7;
     bench.topology.setVoted(a.node, bench.nowMs, 7);
@@ -67,6 +67,21 @@ describe('an answer to a primary that this node has voted against', () => {
     bench.topology.setConfigEpoch(a.node, 7);
     expect(answerFlags(bench.message(a.in, aware)) & MARKS).toBe(0);
     expect(bench.topology.answerSentMs(a.node)).toBe(bench.nowMs);
+  });
+
+  it('is not marked when both know that it has no slots, so that it can take new ones', () => {
+    const bench = new Bench();
+    const a = bench.member('a');
+    bench.topology.currentEpoch = 7;
+    bench.topology.lastVoteEpoch = 7;
+    bench.topology.setVoted(a.node, bench.nowMs, 7);
+    const marksFor = (slots: SlotSet) =>
+      answerFlags(
+        bench.message(a.in, ping('ping', 'a', { messageFlags: MessageFlag.leaseAware, slots })),
+      ) & MARKS;
+    marksFor(SlotSet.EMPTY);
+    expect(marksFor(SlotSet.EMPTY)).toBe(0);
+    expect(marksFor(SlotSet.of(1))).toBe(MARKS);
   });
 });
 
