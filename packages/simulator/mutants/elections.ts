@@ -367,7 +367,7 @@ export const ELECTIONS: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/failover.ts',
-        find: "this.#follow(node, 'slotsTaken', effects);",
+        find: "this.#follow(node, isSubReplica ? 'subReplica' : 'slotsTaken', effects);",
         replace: '',
       },
     ],
