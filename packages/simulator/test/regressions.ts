@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 91_000_247,
+    settings: { join: true },
+    what: 'F6: the steward waited for the failure of a keeper that half of the primaries had forgotten',
+  },
+  {
     seed: 90_001_626,
     settings: { join: true },
     what: 'F6: a replica whose primary had no address saved its data without their history, and was no member after its next start',

@@ -7,7 +7,7 @@ import { listOf } from '../admin/node-names.ts';
 import { forgetting } from '../admin/remove-node.ts';
 import { harmOfLeaving, isRunning } from '../admin/service-guards.ts';
 import { type Step, send } from '../admin/steps.ts';
-import type { LiveNode, SurveyedNode } from '../admin/survey.ts';
+import { knows, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
 import { isCountedAsFailed, lostSlotsOf, outageOf, shardsOf } from '../recovery/shards.ts';
 import { automationOrder, lastingNameOf } from './record.ts';
 import { cheapest, isMovingSlots, type Rule, type Situation, waitFor } from './situation.ts';
@@ -90,9 +90,13 @@ function replacedNodes(situation: Situation): SurveyedNode[] {
 
 /** Forgetting deletes nothing: a node that returns with its folder is taken back. */
 export const forgetReplaced: Rule = (situation) => {
-  const { nodes, live, hasAbsentKeeper } = situation;
-  if (hasAbsentKeeper || live.some(isMovingSlots)) return [];
+  const { nodes, live, owners, hasAbsentKeeper } = situation;
+  if (live.some(isMovingSlots)) return [];
+  // A shard replaces a keeper once it has failed, which takes a majority of primaries that still know it.
+  const canFail = (gone: SurveyedNode): boolean =>
+    2 * owners.filter((primary) => knows(primary, gone)).length > owners.length;
   return replacedNodes(situation)
+    .filter((gone) => !hasAbsentKeeper || !canFail(gone))
     .filter((gone) => gone.slots.count === 0 && isCountedAsFailed(gone, nodes))
     .flatMap((gone) => {
       const orphans = situation.replicasOf(gone);
