@@ -93,7 +93,7 @@ export class JoinRun {
       const id = fieldOf(node, 'cluster_id');
       this.#clusterId ??= id;
       demand('F1', id !== this.#clusterId && `${node.index} is in a second cluster, '${id}'`);
-      if (this.#empty.has(node) && passesProbe(node)) {
+      if (this.#empty.has(node) && passesProbe(node) && stateOf(node) !== 'retired') {
         demand('F3', !this.#needsNoData(node) && `${node.index} is ready, and has no data`);
         this.#empty.delete(node);
       }

@@ -10,7 +10,7 @@ import { fieldOf, passesProbe, podsOf } from './pods.ts';
 export const JOIN_RULES: Readonly<Record<string, string>> = {
   F1: 'The pods of one list found one cluster, once',
   F2: 'No node knows a node of another cluster',
-  F3: 'A pod that has started blank passes its probe only with the data, or as a spare node',
+  F3: 'A pod that has started blank passes its probe only with the data, or as a spare or retired node',
   F4: 'No last copy is dropped: keys that all nodes of their shard have had are there in the end',
   F5: 'With `--durable` every shard has the mode, and all that clients receive is linearizable',
   F6: 'After the faults the cluster reaches its wanted shape by itself, and lists no dead node',
