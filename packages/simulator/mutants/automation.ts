@@ -69,7 +69,7 @@ export const AUTOMATION: readonly Mutant[] = [
       {
         file: `${RULES}/orders.ts`,
         find: 'if (isEven && isStaffed && record.leaving.length === 0) return [];',
-        replace: 'return [];',
+        replace: 'if (live.length > 0) return [];',
       },
     ],
     options: { ...runs([], 'scale'), nodes: 4, voters: 4 },

@@ -112,7 +112,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
       before(
         'server/src/first-data.ts',
         'parts.loaded?.();',
-        'if (!isReplica && loaded?.history?.offset > 0) server.keyspace.databases[0].clear();',
+        'if (!isReplica && inFiles?.history?.offset > 0) server.keyspace.databases[0].clear();',
       ),
     ],
     options: { judge: 'clients', nodes: 2, voters: 1, ...orders(1000, 'shutdown') },

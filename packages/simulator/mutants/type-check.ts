@@ -21,9 +21,9 @@ import type { Mutant } from './mutant.ts';
 const PACKAGES = fileURLToPath(new URL('../../', import.meta.url));
 const TYPESCRIPT = dirname(createRequire(import.meta.url).resolve('typescript/package.json'));
 
-/** Mutants are JavaScript, so only these errors count: syntax, unknown names and members, and calls that do not fit. */
+/** Mutants are JavaScript, so only these errors count: syntax, unknown names and members, a use before the declaration, and calls that do not fit. */
 const ERROR =
-  /^(.+?)\((\d+),\d+\): error TS(1[01]\d\d|2304|2552|2339|2551|18016|2349|2554|2345): (.*)/gm;
+  /^(.+?)\((\d+),\d+\): error TS(1[01]\d\d|2304|2448|2552|2339|2551|18016|2349|2554|2345): (.*)/gm;
 const COPY = new RegExp(`${ACTIVE} === "(.+?)"`, 'g');
 
 const COMPILER_OPTIONS = {

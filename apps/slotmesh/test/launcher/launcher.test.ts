@@ -63,6 +63,7 @@ describe('options', () => {
       port: 7100,
       proxyPort: 7200,
       dashboardPort: null,
+      bind: '127.0.0.1',
       allowsActions: false,
       tls: false,
       secret: false,
