@@ -13,6 +13,7 @@ import {
   hasQuorum,
   isNewer,
   keepersOf,
+  type Member,
   meetsEveryQuorum,
   qualifies,
   type ShardRecord,
@@ -43,11 +44,10 @@ export class Campaign {
     if (!isStale) this.#answers.set(from, answer);
   }
 
-  /** Whether this node is a member, by the answers of a quorum. Undefined without one. */
-  isMember(chosen: ShardRecord): boolean | undefined {
+  /** Whether a copy, by default this node's, is a member by the answers of a quorum. Undefined without one. */
+  isMember(chosen: ShardRecord, copy: Member = this.#context.facts.self()): boolean | undefined {
     const records = recoverable(chosen, this.#answers);
-    const self = this.#context.facts.self();
-    return records.length === 0 ? undefined : records.some((record) => qualifies(record, self));
+    return records.length === 0 ? undefined : records.some((record) => qualifies(record, copy));
   }
 
   /** Whether a keeper has a record that promises nothing. Its leader may answer without asking any member. */

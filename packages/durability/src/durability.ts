@@ -350,6 +350,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
    */
   vouchesFor(member: Member): boolean {
     const { record } = this;
+    // This node may have crashed before it learned that the keepers had dropped the replica.
+    if (record !== null && this.#campaign?.isMember(record, member) === false) return false;
     return (record !== null && hasMember(record, member)) || !!this.#leader?.hasInherited(member);
   }
 

@@ -71,3 +71,12 @@ it('passes over a proposal that drops it only when that cannot have been chosen'
   a.answer('c', PROMISE);
   expect(a.machine.proposal).toEqual(recordOf({ term: 2 }));
 });
+
+it('does not vouch for a replica that the keepers have dropped without its knowledge', () => {
+  const a = new Driver('a');
+  const [, b, c] = recordOf({ members: 'abc' }).members;
+  expect(a.machine.vouchesFor(c)).toBe(true);
+  for (const keeper of 'bc')
+    a.answer(keeper, { accepted: recordOf({ version: 1, members: 'ab' }) });
+  expect([a.machine.vouchesFor(b), a.machine.vouchesFor(c)]).toEqual([true, false]);
+});

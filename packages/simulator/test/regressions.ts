@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 93_000_372,
+    settings: { join: true },
+    what: 'F6: a restarted primary stepped down for a replica that it had dropped just before its crash',
+  },
+  {
     seed: 91_000_247,
     settings: { join: true },
     what: 'F6: the steward waited for the failure of a keeper that half of the primaries had forgotten',
