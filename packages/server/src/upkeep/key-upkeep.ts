@@ -19,6 +19,9 @@ const EXPIRY_MS = 1;
 /** A busy node is late for its next slice. Compaction makes up for that with more slices in a row, for at most this long. */
 const CATCH_UP_MS = 4;
 const CATCH_UP_SLICES_MAX = 16;
+/** The data count as shrinking if they have lost this share, and this many bytes more, since the beat before the last. */
+const SHRINKING_SHARE = 1 / 64;
+const SHRINKING_BYTES: number = 1024 * 1024;
 /** The runtime may keep this share of `maxmemory` as garbage. */
 const GARBAGE_SHARE = 1 / 64;
 const GARBAGE_BYTES_MIN: number = 4 * 1024 * 1024;
@@ -47,6 +50,9 @@ export class KeyUpkeep {
   #compactedEntries = 0;
   #isCompacting = false;
   #compactedAtMs = 0;
+  /** The size of the data at the last beat, and at the one before. */
+  #lastBytes = 0;
+  #earlierBytes = 0;
 
   constructor(parts: KeyUpkeepParts) {
     this.#parts = parts;
@@ -54,8 +60,10 @@ export class KeyUpkeep {
 
   /** To be called at each beat. */
   beat(): void {
-    this.run();
     const { keyspace, limitGarbage, guard } = this.#parts;
+    this.#earlierBytes = this.#lastBytes;
+    this.#lastBytes = keyspace.usedBytes;
+    this.run();
     const { maxMemoryBytes } = keyspace.memoryLimit;
     const bytes = Math.max(GARBAGE_BYTES_MIN, maxMemoryBytes * GARBAGE_SHARE);
     guard.run('collecting garbage', () => limitGarbage(maxMemoryBytes === 0 ? 0 : bytes));
@@ -76,10 +84,17 @@ export class KeyUpkeep {
     const isEvicting = left > 0 && evict();
     // These two run in every slice: keys may expire without end.
     left -= this.#reclaim(Math.max(left, KEYS_PER_SLICE / 4));
-    this.#compact();
+    // During a mass deletion, compaction would copy what is deleted a moment later.
+    if (this.#isShrinking) this.#isCompacting = false;
+    else this.#compact();
     keyspace.returnMemory(time.monotonicMs());
     if (left <= 0 || isEvicting || this.#isCompacting)
       this.#timer = time.after(PAUSE_MS, () => this.run());
+  }
+
+  get #isShrinking(): boolean {
+    const lostBytes = this.#earlierBytes - this.#parts.keyspace.usedBytes;
+    return lostBytes > this.#earlierBytes * SHRINKING_SHARE + SHRINKING_BYTES;
   }
 
   /** Returns `limit` if more keys have expired. */

@@ -26,6 +26,7 @@ function upkeepOf(expiredKeys: number, expires: () => boolean = () => true) {
     ...parts,
     expired: () => undefined,
     evict: () => false,
+    limitGarbage: () => undefined,
     deleteLeavingKeys: () => 0,
   });
   return { time, keyspace, database, fill, upkeep };
@@ -65,4 +66,25 @@ test('stops, and leaves keys alone that may not expire', () => {
   upkeep.stop();
   time.advance(1000);
   expect(database.size).toBeGreaterThan(4000);
+});
+
+test('closes the holes of a mass deletion only when that has ended', () => {
+  const { time, keyspace, database, upkeep } = upkeepOf(0);
+  const value = Buffer.alloc(1_000_000);
+  const beat = () => {
+    upkeep.beat();
+    time.advance(100);
+  };
+  for (let i = 0; i < 40; i++) {
+    database.setValue(0, Buffer.of(i), 0, 1, value, 0, value.length, NO_EXPIRY);
+  }
+  beat();
+  for (let i = 0; i < 40; i += 4) {
+    for (const key of [i, i + 1, i + 2]) database.delete(0, Buffer.of(key), 0, 1, 0);
+    beat();
+  }
+  expect(upkeep.facts().compactedEntries).toBe(0);
+  expect(keyspace.heldBytes).toBeGreaterThan(30_000_000);
+  beat();
+  expect(keyspace.heldBytes).toBeLessThan(16_000_000);
 });
