@@ -43,15 +43,7 @@ export class Payloads extends CollectionLoader {
 
   dump(kind: ValueKind, value: ValueCell, format: SaveFormat = 'redis'): Uint8Array {
     // For the replicas' link, compression would cost more time than it saves.
-    return this.#dump(kind, value, format, format !== 'redis7' && this.#settings.compressesDumps);
-  }
-
-  /** For an atomic migration. Compression would take most of its time, and the clients of both nodes would wait for it. */
-  dumpUncompressed(kind: ValueKind, value: ValueCell): Uint8Array {
-    return this.#dump(kind, value, 'redis', false);
-  }
-
-  #dump(kind: ValueKind, value: ValueCell, format: SaveFormat, compression: boolean): Uint8Array {
+    const compression = format !== 'redis7' && this.#settings.compressesDumps;
     const writer = new DumpWriter({ version: rdbVersionOf(format), compression });
     const type = this.types.of(kind);
     const rdbType = type.rdbType(value, format);

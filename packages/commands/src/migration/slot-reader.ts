@@ -42,7 +42,7 @@ export class SlotReader implements SlotSource, KeyObserver {
   readonly #order: readonly number[];
   #position = 0;
   #batch: KeyBatchWriter | null = null;
-  /** The memory of the values in the batch, and its limit. A payload can be much shorter than its value. */
+  /** The memory of the values in the batch, and its limit. Compression can hide much work in a short batch. */
   #readBytes = 0;
   #readBytesMax = 0;
   /** The collection that is being copied. */
@@ -231,7 +231,7 @@ export class SlotReader implements SlotSource, KeyObserver {
       } else {
         this.#readBytes += sizeBytes;
         this.#value.show(valueBytes, valueStart, valueEnd);
-        const payload = this.#server.payloads.dumpUncompressed(entry.kind, this.#value);
+        const payload = this.#server.payloads.dump(entry.kind, this.#value);
         batch.addCollection(keyBytes, keyStart, keyEnd, payload, expireAtMs);
       }
       this.#keysSent++;
@@ -270,8 +270,7 @@ export class SlotReader implements SlotSource, KeyObserver {
       batch.addString(key, 0, length, foundBytes, foundStart, foundEnd, foundExpireAtMs);
     } else {
       this.#readBytes += sizeBytes;
-      const payload = payloads.dumpUncompressed(foundKind, database.foundCell);
-      batch.addCollection(key, 0, length, payload, foundExpireAtMs);
+      batch.addCollection(key, 0, length, payloads.dumpFound(database), foundExpireAtMs);
     }
     if (purpose === 'follow') this.#followed.follow(batch, number, key);
   }

@@ -27,8 +27,7 @@ import { WriteThrottle } from './write-throttle.ts';
 const BATCH_BYTES = 64 * 1024;
 /** The target stores the first batches before its code is compiled, at a tenth of its later speed. */
 const FIRST_BATCH_BYTES = 8 * 1024;
-/** So a batch grows to this share of all bytes that were sent before it. */
-const SENT_SHARE = 1 / 32;
+const FIRST_BATCHES_BYTES = 256 * 1024;
 /** Changes pile up only while nothing can be sent. The migration fails when they take this much memory. */
 const CHANGES_BYTES_MAX = 256 * 1024 * 1024;
 /** With so few keys left, writes are held back until these are sent too. It takes some milliseconds. */
@@ -260,8 +259,8 @@ export class SlotExport {
     const { source } = this.#options;
     const { isCopied, keysSent } = source;
     const window = this.#window;
-    const grownBytes = Math.max(FIRST_BATCH_BYTES, Math.floor(this.bytesSent * SENT_SHARE));
-    const batch = window.hasOpenBatch ? null : source.next(Math.min(grownBytes, BATCH_BYTES));
+    const bytesMax = this.bytesSent < FIRST_BATCHES_BYTES ? FIRST_BATCH_BYTES : BATCH_BYTES;
+    const batch = window.hasOpenBatch ? null : source.next(bytesMax);
     if (batch !== null) {
       window.add(batch, !isCopied);
       this.#throttle.sent(batch.length, source.causedBytes ?? 0);

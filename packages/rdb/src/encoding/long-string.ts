@@ -5,9 +5,6 @@ import { LzfCompressor } from '../lzf.ts';
 
 /** A third of a millisecond of compression. */
 export const SLICE_BYTES: number = 32 * 1024;
-/** Compression is fifty times slower until V8 has compiled it. So the first slices are short, and grow with what was done. */
-const FIRST_SLICE_BYTES: number = 4 * 1024;
-const DONE_SHARE: number = 1 / 16;
 /** A string whose compressed form is longer is written uncompressed. */
 const PACKED_BYTES_MAX: number = 16 * 1024 * 1024;
 /** From this many bytes on, the beginning of a string predicts the length of its compressed form. */
@@ -28,14 +25,12 @@ export function* compressSlices(string: RdbLongString): Generator<void, Uint8Arr
   const scratch = new Uint8Array(PACKED_SLICE_BYTES_MAX);
   const slices: Uint8Array[] = [];
   let packedBytes = 0;
-  for (let start = 0, end = 0; start < string.length; start = end) {
-    const grownBytes = Math.max(FIRST_SLICE_BYTES, Math.floor(start * DONE_SHARE));
-    end = Math.min(start + grownBytes, start + SLICE_BYTES, string.length);
+  for (let start = 0; start < string.length; start += SLICE_BYTES) {
+    const end = Math.min(start + SLICE_BYTES, string.length);
     const part = string.part(start, end);
     const length = compressor.compress(part, 0, part.length, scratch, 0, scratch.length);
     packedBytes += length;
-    const isJudged = end >= SLICE_BYTES || end === string.length;
-    if (length === 0 || (isJudged && packedBytes >= Math.min(end, PACKED_BYTES_MAX))) return null;
+    if (length === 0 || packedBytes >= Math.min(end, PACKED_BYTES_MAX)) return null;
     if (end >= SAMPLE_BYTES && (packedBytes / end) * string.length > 2 * PACKED_BYTES_MAX)
       return null;
     slices.push(scratch.slice(0, length));

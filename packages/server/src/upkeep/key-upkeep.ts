@@ -82,7 +82,7 @@ export class KeyUpkeep {
     if (expires()) left -= this.#expire(left);
     if (left > 0) left -= deleteLeavingKeys(left);
     const isEvicting = left > 0 && evict();
-    // These two run in every slice: keys may expire without end.
+    // These two do not wait for a free slice: keys may expire without end.
     left -= this.#reclaim(Math.max(left, KEYS_PER_SLICE / 4));
     // During a mass deletion, compaction would copy what is deleted a moment later.
     if (this.#isShrinking) this.#isCompacting = false;
