@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 94_000_374,
+    settings: { join: true },
+    what: 'F4: `scale` let the address of a dead node stop, where a new node had got slots meanwhile',
+  },
+  {
     seed: 93_000_372,
     settings: { join: true },
     what: 'F6: a restarted primary stepped down for a replica that it had dropped just before its crash',

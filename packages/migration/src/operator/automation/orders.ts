@@ -142,6 +142,18 @@ function awaitShape(situation: Situation): Step[] {
   ];
 }
 
+/** The operator stops nodes by their addresses, and a new node may have taken one of those meanwhile. */
+function refuseNamesakes(leaving: readonly SurveyedNode[], now: readonly SurveyedNode[]): void {
+  const labels = leaving.map(labelOf);
+  const namesake = now
+    .filter(isLive)
+    .find((node) => labels.includes(labelOf(node)) && !leaving.some(({ id }) => id === node.id));
+  if (namesake === undefined) return;
+  refuse(
+    `${labelOf(namesake)} is another node now, and must keep running. Stop only nodes whose join_state is retired`,
+  );
+}
+
 export function* scale({ cluster }: Run, request: ScaleRequest): ClusterTask<Operation> {
   const nodes = yield* survey(cluster);
   const before = requireRecord(nodes);
@@ -159,6 +171,7 @@ export function* scale({ cluster }: Run, request: ScaleRequest): ClusterTask<Ope
     }
     const wait = isWaiting ? awaitShape(new Situation(record, now)) : [];
     if (record.isPaused && wait.length > 0) refuse("the automation is paused: 'resume' it first");
+    if (isWaiting && wait.length === 0) refuseNamesakes(leaving, now);
     return [recording(`Set the wanted shape to ${shapeText}`, record, now), wait];
   };
   const names = [...new Set(leaving.map(labelOf))].sort(compareNames).join(', ');
