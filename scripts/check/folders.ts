@@ -58,6 +58,7 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderO
       definitions: [...BASE, 'cluster'],
       copies: [...BASE, 'cluster', 'persistence', 'replication'],
       durable: [...BASE, 'cluster', 'persistence', 'replication', 'migration'],
+      'single-shard': [...BASE, 'cluster', 'replication', 'migration'],
       automation: [...BASE, 'cluster', 'replication', 'durable'],
     },
   ],

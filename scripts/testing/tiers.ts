@@ -35,6 +35,7 @@ const LONG = [
   'packages/commands/src/**/{forbidden-keys,open-questions}.test.ts',
   'packages/cluster-bus/test/hostile.test.ts',
   'packages/keyspace/test/model.test.ts',
+  'packages/server/test/single-shard/commands.test.ts',
   'packages/migration/test/plan/{least-movement,real-fix,rebalance}.test.ts',
   'packages/rdb/test/properties.test.ts',
   'apps/node/test/{fuzz,scenes}/*.test.ts',

@@ -7,6 +7,7 @@ import {
   keyCountOf,
   type SurveyedNode,
 } from '@slotmesh/migration';
+import { crossingsOf, crossingsText, isSingleShard } from '@slotmesh/migration/internal';
 
 export interface PrimaryInfo {
   readonly address: string;
@@ -28,6 +29,8 @@ export interface HealthReport {
   readonly problems: readonly string[];
   /** Findings that do not count for the status. Missing if there are none. */
   readonly notes?: readonly Finding[];
+  /** Only of a single shard: how often each command has crossed slots since the primary's start. */
+  readonly crossSlotCalls?: Readonly<Record<string, number>>;
 }
 
 /**
@@ -55,7 +58,11 @@ export function healthReportOf(
   });
   const problems = findings.filter((one) => one.severity === 'failure').map((one) => one.message);
   const status = problems.length > 0 ? 'failure' : findings.length > 0 ? 'warning' : 'ok';
-  return { status, primaries, findings, problems, ...(notes.length > 0 && { notes }) };
+  return {
+    ...{ status, primaries, findings, problems },
+    ...(notes.length > 0 && { notes }),
+    ...(nodes.some(isSingleShard) && { crossSlotCalls: Object.fromEntries(crossingsOf(nodes)) }),
+  };
 }
 
 const VERDICTS = {
@@ -71,8 +78,15 @@ function durableCells(state: DurableState | undefined): string[] {
   return [state.isDown ? 'down' : state.mode, `${state.members.length}`, `${state.waitingReplies}`];
 }
 
+function singleShardLines({ crossSlotCalls }: HealthReport): string[] {
+  if (crossSlotCalls === undefined) return [];
+  const text = crossingsText(Object.entries(crossSlotCalls)) || 'none';
+  return [`This is a single shard. Calls across slots, which more shards would refuse: ${text}.`];
+}
+
 /** The lines for people. */
-export function healthLines({ status, primaries, findings, notes = [] }: HealthReport): string[] {
+export function healthLines(report: HealthReport): string[] {
+  const { status, primaries, findings, notes = [] } = report;
   const isDurable = primaries.some(({ durable }) => durable !== undefined);
   const rows = [
     ['primary', 'slots', 'keys', 'replicas', ...(isDurable ? DURABLE_COLUMNS : []), 'node id'],
@@ -98,5 +112,5 @@ export function healthLines({ status, primaries, findings, notes = [] }: HealthR
     ...findings.flatMap((one) => linesOf(one.severity, one)),
     ...notes.flatMap((one) => linesOf('note', one)),
   ];
-  return [...table, ...list, VERDICTS[status]];
+  return [...table, ...singleShardLines(report), ...list, VERDICTS[status]];
 }

@@ -48,6 +48,7 @@ const FLAGS = {
   force: SWITCH,
   takeover: SWITCH,
   durable: SWITCH,
+  'single-shard': SWITCH,
   'ignore-hosts': SWITCH,
   'strict-placement': SWITCH,
   keep: { type: 'string', multiple: true },
@@ -115,11 +116,12 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
   [
     'create',
     {
-      flags: ['replicas', 'durable'],
+      flags: ['replicas', 'durable', 'single-shard'],
       addresses: 'many',
-      read: ({ values }) => ({
+      read: ({ values, addresses }) => ({
         name: 'create',
-        replicas: replicasOf(values) ?? 0,
+        replicas: replicasOf(values) ?? (values['single-shard'] ? addresses.length - 1 : 0),
+        ...given('singleShard', values['single-shard']),
         ...given('durable', values.durable),
       }),
     },
@@ -138,6 +140,7 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
   ],
   ['failover', { flags: ['from', 'force', 'takeover'], operandsMax: 1, read: readFailover }],
   ['durable', { flags: ['discard'], operandsMax: 2, read: readDurable }],
+  ['single-shard', { flags: [], operandsMax: 1, read: readSingleShard }],
   ['recover', { flags: ['keep', 'discard'], read: readRecover }],
   ['scale', { flags: ['shards', 'replicas', 'no-wait'], read: readScale }],
   ['automation', { flags: [], operandsMax: 1, isUnasked: true, read: readAutomation }],
@@ -325,6 +328,11 @@ function readScale({ values }: CommandLine): ToolCommand {
   }
   const waits = !values['no-wait'];
   return { name: 'scale', ...given('shards', shards), ...given('replicas', replicas), waits };
+}
+
+function readSingleShard({ operands: [mode] }: CommandLine): ToolCommand {
+  if (mode === 'on' || mode === 'off') return { name: 'single-shard', mode };
+  throw new UsageError('single-shard needs ADDRESS and on or off');
 }
 
 function readAutomation({ operands: [mode] }: CommandLine): ToolCommand {

@@ -25,12 +25,13 @@ const COMMANDS: readonly CommandHelp[] = [
   },
   {
     name: 'create',
-    operands: 'ADDRESS... [--replicas N] [--durable]',
+    operands: 'ADDRESS... [--replicas N] [--durable] [--single-shard]',
     summary: 'Forms a cluster of empty nodes, with replicas on other machines and in other zones.',
     example: '127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002',
     options: `
   --replicas N               replicas per primary (default 0)
-  --durable                  with durable writes; one primary and two replicas then fail over too`,
+  --durable                  with durable writes; one primary and two replicas then fail over too
+  --single-shard             all nodes form one shard, in which commands may cross slots`,
   },
   {
     name: 'add-node',
@@ -68,6 +69,12 @@ const COMMANDS: readonly CommandHelp[] = [
   accept-loss NODE           a shard that is down, because no node has all acknowledged writes,
                              continues with the data of NODE; recover does that too
   --discard NODE             with accept-loss: gives up the better data of this node`,
+  },
+  {
+    name: 'single-shard',
+    operands: 'ADDRESS on | off',
+    summary: 'On: the cluster stays one shard, and commands may cross slots. Off: it may grow.',
+    example: '127.0.0.1:7000 off',
   },
   {
     name: 'recover',

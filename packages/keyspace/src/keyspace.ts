@@ -392,6 +392,8 @@ export interface Snapshot {
 /** All databases of a node. */
 export interface Keyspace {
   readonly databases: readonly Database[];
+  /** Adds empty databases until there are `count`. @internal */
+  growDatabases?(count: number): void;
   /** Reads and changes values that are not strings, of all databases. */
   readonly collections: Collections;
   /** What `foundType` and visitors call each kind. A server adds the names of its types. @internal */

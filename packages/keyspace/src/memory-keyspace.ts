@@ -63,7 +63,8 @@ export class MemoryKeyspace implements Keyspace {
     roomBytes: () =>
       Math.max(0, this.#memoryLimit.maxMemoryBytes - this.otherBytes - this.countedBytes),
   });
-  readonly #databases: readonly MemoryDatabase[];
+  readonly #databases: MemoryDatabase[] = [];
+  readonly #slotCount: number;
   readonly #shared: Shared;
   readonly #evictor: Evictor;
   readonly #blockCompactor: BlockCompactor;
@@ -78,7 +79,7 @@ export class MemoryKeyspace implements Keyspace {
   #unkeyedLast = 0;
 
   constructor(options: KeyspaceOptions) {
-    const slotCount = options.bySlot ? SLOT_COUNT : 1;
+    this.#slotCount = options.bySlot ? SLOT_COUNT : 1;
     const { low, high } = options.hashKey;
     const random = new Xorshift(low ^ (high << 1)).next;
     const segmentsMax = Math.min(options.segmentsMax ?? SEGMENTS_MAX, SEGMENTS_MAX);
@@ -100,12 +101,18 @@ export class MemoryKeyspace implements Keyspace {
       onRemoval: null,
       onFieldsDue: null,
     };
-    this.#databases = Array.from({ length: options.databases }, (_, number) =>
-      this.createDatabase(number, slotCount, this.#shared),
-    );
+    this.growDatabases(options.databases);
     this.databases = this.#databases;
     this.#evictor = new Evictor(this.#databases, random);
     this.#blockCompactor = new BlockCompactor(this.collections.blocks, this.#databases);
+  }
+
+  /** @internal */
+  growDatabases(count: number): void {
+    const databases = this.#databases;
+    while (databases.length < count) {
+      databases.push(this.createDatabase(databases.length, this.#slotCount, this.#shared));
+    }
   }
 
   protected createDatabase(number: number, slotCount: number, shared: Shared): MemoryDatabase {

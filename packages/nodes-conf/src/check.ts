@@ -21,6 +21,7 @@ export function checkConf(conf: NodesConf): void {
   if (conf.starts !== undefined) checkStarts(conf.starts);
   if (conf.votes !== undefined) checkVotes(conf.votes);
   if (conf.cluster !== undefined) checkCluster(conf.cluster);
+  checkNumber(conf.singleShard ?? 0, 'singleShard');
   checkNodes(conf.nodes);
 }
 

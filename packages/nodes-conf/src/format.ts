@@ -38,6 +38,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   if (conf.starts !== undefined) fields.push(VARS.starts, conf.starts);
   if (conf.votes !== undefined) fields.push(VARS.votes, conf.votes);
   if (conf.cluster !== undefined) fields.push(VARS.cluster, conf.cluster);
+  if (conf.singleShard !== undefined) fields.push(VARS.singleShard, conf.singleShard);
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));
   return fields.join(' ');
 }

@@ -41,6 +41,7 @@
  * The pair `slotmesh-durable` (`durable`) has the records of shards with durable writes, and this node's promises as their keeper.
  *
  * The pair `slotmesh-cluster` (`cluster`) has the id and the wanted shape of a cluster that runs itself.
+ * The pair `slotmesh-single-shard` (`singleShard`) counts the switches of that mode.
  *
  * ## What is noticed
  *

@@ -23,6 +23,7 @@ export interface NodesConfJson {
   readonly starts?: string;
   readonly votes?: string;
   readonly cluster?: string;
+  readonly singleShard?: number;
 }
 
 /** The configuration as a value that JSON can hold. */
@@ -42,6 +43,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     ...(starts && { starts }),
     ...(votes && { votes }),
     ...(conf.cluster && { cluster: conf.cluster }),
+    ...(conf.singleShard !== undefined && { singleShard: conf.singleShard }),
   };
 }
 
@@ -64,6 +66,9 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     ...(fields.has('starts') && { starts: text(fields.get('starts'), 'starts') }),
     ...(fields.has('votes') && { votes: text(fields.get('votes'), 'votes') }),
     ...(fields.has('cluster') && { cluster: text(fields.get('cluster'), 'cluster') }),
+    ...(fields.has('singleShard') && {
+      singleShard: number(fields.get('singleShard'), 'singleShard'),
+    }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);

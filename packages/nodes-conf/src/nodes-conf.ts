@@ -28,6 +28,8 @@ export interface NodesConf {
   readonly votes?: string;
   /** The id and the wanted shape of a cluster that runs itself, as one word that the server reads. */
   readonly cluster?: string;
+  /** How often the cluster has switched the single-shard mode: it is on if this is odd. With any value the node has all `databases`. */
+  readonly singleShard?: number;
 }
 
 /** A slot on its way to or from another node. */

@@ -27,6 +27,7 @@ export const VARS = {
   starts: 'slotmesh-starts',
   votes: 'slotmesh-votes',
   cluster: 'slotmesh-cluster',
+  singleShard: 'slotmesh-single-shard',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -169,6 +170,7 @@ export function readVars(
   const starts = vars.get(VARS.starts);
   const votes = vars.get(VARS.votes);
   const cluster = vars.get(VARS.cluster);
+  const singleShard = readEpoch(vars, VARS.singleShard, line);
   return {
     currentEpoch,
     lastVoteEpoch,
@@ -179,6 +181,7 @@ export function readVars(
     ...(starts !== undefined && { starts: checkStarts(starts, line) }),
     ...(votes !== undefined && { votes: checkVotes(votes, line) }),
     ...(cluster !== undefined && { cluster: checkCluster(cluster, line) }),
+    ...(singleShard !== null && { singleShard }),
   };
 }
 

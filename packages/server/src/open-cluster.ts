@@ -20,6 +20,8 @@ import { newRandom } from './runtime/random.ts';
 import { StartError } from './runtime/start-error.ts';
 import { firstPort } from './security/node-ports.ts';
 import type { ServerOptions, ServerParts } from './server-parts.ts';
+import { growDatabases } from './single-shard/settings.ts';
+import { SingleShard, type SingleShardParts } from './single-shard/single-shard.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 
 const PORT_MAX = 65_535;
@@ -34,9 +36,12 @@ interface ClusterSurroundings {
 
 /** The one place where features of the cluster plug in. @throws StartError */
 function addFeatures(
-  parts: AutomationParts & CopyGuardParts & DurableParts & DefinitionSyncParts,
+  parts: AutomationParts & CopyGuardParts & DurableParts & DefinitionSyncParts & SingleShardParts,
 ): void {
   const { cluster } = parts;
+  const singleShard = cluster.features.add(new SingleShard(parts));
+  cluster.singleShard = singleShard;
+  parts.server.replication.identities.stream = singleShard;
   const copies = cluster.features.add(new CopyGuard(parts));
   cluster.copies = copies;
   parts.server.replication.copies = copies;
@@ -122,6 +127,9 @@ export function openCluster(
   } catch (error) {
     file.close(false, () => undefined);
     throw error;
+  }
+  if (file.loadedSingleShard !== undefined || config.isOn('slotmesh-single-shard')) {
+    growDatabases(config, server.processor);
   }
   opened(cluster);
   addFeatures({ server, cluster, host, log, file, barrier, appendOnly, roles });

@@ -38,6 +38,7 @@ import { LinkSecurity } from './security/link-security.ts';
 import { repeatedPort } from './security/node-ports.ts';
 import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
 import { Shutdown } from './shutdown.ts';
+import { checkSingleShardSettings } from './single-shard/settings.ts';
 import { KeyUpkeep } from './upkeep/key-upkeep.ts';
 import { TrafficRates } from './upkeep/traffic-rates.ts';
 
@@ -287,11 +288,13 @@ export class Server implements ServerParts {
       }
     };
     try {
-      this.#aclFile?.loadAtStart();
+      const isCluster = this.config.isOn('cluster-enabled');
+      if (!isCluster) this.#aclFile?.loadAtStart();
       this.security.start();
       checkSyncSettings(this.config, this.security);
       checkJoinSettings(this.config);
-      if (this.config.isOn('cluster-enabled')) this.#startCluster();
+      checkSingleShardSettings(this.config);
+      if (isCluster) this.#startCluster();
       this.#listen();
       loading?.();
       const parts = {
@@ -324,6 +327,8 @@ export class Server implements ServerParts {
       this.#ports.cluster = cluster;
       // Some settings only apply in a cluster.
       this.processor.readSettings();
+      // The rules of users may name databases that only nodes.conf has added.
+      this.#aclFile?.loadAtStart();
     });
   }
 

@@ -19,11 +19,12 @@ export type CommandLine =
     };
 
 /** Short names of the directives of a cluster that runs itself. */
-const JOIN_FLAG = /^(join|shards|replicas|durable)(?:[= ]|$)/;
+const JOIN_FLAG = /^(join|shards|replicas|durable|single-shard)(?:[= ]|$)/;
 /** What these flags mean without a value. */
 const IMPLIED_VALUES: ReadonlyMap<string, string> = new Map([
   ['--save', '""'],
   ['--durable', 'yes'],
+  ['--single-shard', 'yes'],
 ]);
 
 /** Parses the arguments after the program's name. */

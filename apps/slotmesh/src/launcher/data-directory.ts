@@ -34,6 +34,7 @@ export interface ClusterShape {
   readonly secret?: true;
   /** Its nodes sync every write. */
   readonly durable?: true;
+  readonly singleShard?: true;
   /** Missing: 1. */
   readonly databases?: number;
 }
@@ -164,8 +165,19 @@ function parseShape(text: string): ClusterShape | null {
     return null;
   }
   // Clusters without replicas did not always say so.
-  const { primaries, replicas = 0, port, tls, secret, durable, databases } = value ?? {};
+  const {
+    primaries,
+    replicas = 0,
+    port,
+    tls,
+    secret,
+    durable,
+    singleShard,
+    databases,
+  } = value ?? {};
   if (![primaries, replicas, port, databases ?? 1].every(Number.isInteger)) return null;
-  const extras = Object.entries({ tls, secret, durable, databases }).filter(([, one]) => one);
+  const extras = Object.entries({ tls, secret, durable, singleShard, databases }).filter(
+    ([, one]) => one,
+  );
   return { primaries, replicas, port, ...Object.fromEntries(extras) } as ClusterShape;
 }

@@ -22,6 +22,7 @@ import {
   DEFAULT_REPLICAS,
   type LauncherOptions,
   parseLauncherOptions,
+  SINGLE_SHARD_REPLICAS,
   USAGE,
 } from './options.ts';
 import { type Protection, protect } from './protection.ts';
@@ -33,7 +34,7 @@ const FORM_TIMEOUT_MS = 60_000;
 const NODE_TIMEOUT_MS = 5_000;
 const RESTART = 'To start it again, restart the cluster';
 /** Options that a cluster keeps from its first start. */
-const LASTING = ['tls', 'secret', 'durable'] as const;
+const LASTING = ['tls', 'secret', 'durable', 'singleShard'] as const;
 
 /** Runs the program until it is told to stop; sets the exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -148,6 +149,7 @@ class Launcher {
   /** The cluster to start: the one that is there, or a new one. Throws {@link UsageError} where options contradict it. */
   #shape(directory: DataDirectory): ClusterShape {
     const { primaries, replicas, port, reset, tls, secret, durable, databases } = this.#options;
+    const { singleShard } = this.#options;
     let found = directory.read();
     if (reset && found !== null) {
       directory.reset();
@@ -155,12 +157,13 @@ class Launcher {
     }
     if (found === null) {
       return {
-        primaries: primaries ?? DEFAULT_PRIMARIES,
-        replicas: replicas ?? DEFAULT_REPLICAS,
+        primaries: primaries ?? (singleShard ? 1 : DEFAULT_PRIMARIES),
+        replicas: replicas ?? (singleShard ? SINGLE_SHARD_REPLICAS : DEFAULT_REPLICAS),
         port: port ?? DEFAULT_PORT,
         ...(tls && { tls }),
         ...(secret && { secret }),
         ...(durable && { durable }),
+        ...(singleShard && { singleShard }),
         ...(databases !== null && { databases }),
       };
     }
@@ -182,8 +185,9 @@ class Launcher {
     }
     const lacking = LASTING.find((name) => this.#options[name] && !found[name]);
     if (lacking !== undefined) {
+      const flag = lacking === 'singleShard' ? 'single-shard' : lacking;
       throw new UsageError(
-        `${where} was made without --${lacking}: leave it out, or give --reset to start afresh`,
+        `${where} was made without --${flag}: leave it out, or give --reset to start afresh`,
       );
     }
     if (databases !== null && databases < (found.databases ?? 1)) {
@@ -327,7 +331,7 @@ function portsOf(shape: ClusterShape): number[] {
 }
 
 function nodeArguments(
-  { databases, durable }: ClusterShape,
+  { databases, durable, singleShard }: ClusterShape,
   folder: string,
   modules: readonly string[],
 ): string[] {
@@ -335,6 +339,7 @@ function nodeArguments(
     ...['--dir', folder],
     ...modules.flatMap((path) => ['--loadmodule', path]),
     ...(databases === undefined ? [] : ['--cluster-databases', String(databases)]),
+    ...(singleShard ? ['--single-shard'] : []),
     // All nodes of a shard share this machine, so they lose their power together.
     ...(durable ? ['--appendonly', 'yes', '--appendfsync', 'always'] : []),
     ...['--cluster-enabled', 'yes', '--cluster-node-timeout', String(NODE_TIMEOUT_MS)],

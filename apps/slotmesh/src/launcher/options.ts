@@ -25,6 +25,7 @@ export interface LauncherOptions {
   readonly tls: boolean;
   readonly secret: boolean;
   readonly durable: boolean;
+  readonly singleShard: boolean;
   /** null = not given: as the cluster in the directory has it, or 1. */
   readonly databases: number | null;
   /** The files of extensions, absolute. */
@@ -37,6 +38,8 @@ export interface LauncherOptions {
 
 export const DEFAULT_PRIMARIES = 3;
 export const DEFAULT_REPLICAS = 1;
+/** With durable writes, a single shard needs that many for a failover. */
+export const SINGLE_SHARD_REPLICAS = 2;
 export const DEFAULT_PORT = 7000;
 export const DEFAULT_PROXY_PORT = 7777;
 /** More processes than that are no local cluster any more. */
@@ -58,7 +61,16 @@ const WITH_VALUE = [
   '--dir',
   '--loadmodule',
 ];
-const SWITCHES = ['--allow-actions', '--tls', '--secret', '--durable', '--reset', '--help', '-h'];
+const SWITCHES = [
+  '--allow-actions',
+  '--tls',
+  '--secret',
+  '--durable',
+  '--single-shard',
+  '--reset',
+  '--help',
+  '-h',
+];
 
 export const USAGE: string = `Usage: slotmesh cluster [options]
 
@@ -79,6 +91,7 @@ Example:
   --secret            a shared secret, made here, protects the connections between the nodes
   --durable           no failover or crash loses an acknowledged write; every write is synced.
                       With it, --primaries 1 --replicas 2 and two primaries fail over too
+  --single-shard      one primary and ${SINGLE_SHARD_REPLICAS} replicas; commands may cross slots, and there are 16 databases
   --databases N       numbered databases (1)
   --loadmodule FILE   an extension for all nodes; may be repeated, and is needed at each start
   --dir PATH          where the nodes keep their files (.slotmesh)
@@ -124,12 +137,18 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
       'give either --tls or --secret: both protect the connections between the nodes',
     );
   }
+  const primaries = whole('--primaries', values.get('--primaries'), 1, NODES_MAX);
+  const singleShard = flags.has('--single-shard');
+  if (singleShard && (primaries ?? 1) > 1) {
+    throw new UsageError(`--single-shard contradicts --primaries ${primaries}`);
+  }
   return {
     tls: flags.has('--tls'),
     secret: flags.has('--secret'),
     durable: flags.has('--durable'),
     databases: whole('--databases', values.get('--databases'), 1, DATABASES_MAX),
-    primaries: whole('--primaries', values.get('--primaries'), 1, NODES_MAX),
+    singleShard,
+    primaries,
     replicas: whole('--replicas', values.get('--replicas'), 0, NODES_MAX - 1),
     port: whole('--port', values.get('--port'), 1, NODE_PORT_MAX),
     proxyPort: portOrNone('--proxy-port'),

@@ -18,6 +18,7 @@ const CLUSTER_COMMANDS = [
   'remove-node',
   'failover',
   'durable',
+  'single-shard',
   'recover',
   'scale',
   'automation',

@@ -25,6 +25,7 @@ Commands for a running cluster, with the address of any node, such as 127.0.0.1:
   remove-node ADDR NODE  empties a node and removes it
   failover ADDR [NODE]   promotes a replica
   durable ADDR on|off    on: no failover loses an acknowledged write
+  single-shard ADDR on   one shard for good, in which commands may cross slots; 'off' ends that
   recover ADDR           brings back shards that are down
   scale ADDR --shards N  changes the shape of a cluster whose nodes run with --join
   automation ADDR pause  stops such a cluster from changing itself, until 'resume'
@@ -54,6 +55,7 @@ Example:
   --shards N         with --join: the shards of a new cluster
   --replicas N       with --join: the replicas of each shard (default 0)
   --durable          with --join: no failover loses an acknowledged write
+  --single-shard     the cluster stays one shard, and commands may cross slots; implies --shards 1
   -                  reads more directives from standard input
   -v, --version
   -h, --help

@@ -32,6 +32,8 @@ export interface ClusterOptions extends ServerOptions {
   readonly replicas?: number;
   /** Whether the cluster has durable writes: no failover loses an acknowledged write. It needs three nodes; one primary and two replicas fail over too. Default false. */
   readonly durable?: boolean;
+  /** Whether the cluster is one shard for good: commands may cross slots, and there are 16 databases. Then `primaries` is 1, and `replicas` defaults to 2. Default false. */
+  readonly singleShard?: boolean;
   /** Whether the cluster has a proxy, for clients that know nothing of clusters; or its settings. Default false. */
   readonly proxy?: boolean | ProxyOptions;
 }

@@ -5,7 +5,7 @@ import { printable } from '@slotmesh/io/internal';
 import type { Config } from '@slotmesh/server';
 import { checkDirectives, checkNames, checkObject, configOf } from '../in-process/options.ts';
 import { shown } from '../in-process/shown.ts';
-import { DURABLE_NODES_MIN } from '../launcher/options.ts';
+import { DURABLE_NODES_MIN, SINGLE_SHARD_REPLICAS } from '../launcher/options.ts';
 import type { ClusterOptions, ProxyOptions, ServerOptions } from './api.ts';
 import { instantMs } from './duration.ts';
 import { type CreatingCommand, creatingCommands } from './initial-data.ts';
@@ -46,7 +46,14 @@ const SERVER_OPTIONS = [
   'now',
   'tls',
 ] satisfies (keyof ServerOptions)[];
-const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas', 'durable', 'proxy'];
+const CLUSTER_OPTIONS = [
+  ...SERVER_OPTIONS,
+  'primaries',
+  'replicas',
+  'durable',
+  'singleShard',
+  'proxy',
+];
 
 /** Throws a TypeError. `defaults` are directives that the caller may override. */
 export function checkServerOptions(
@@ -79,13 +86,22 @@ function check(
 ): CheckedOptions {
   checkNames(options, names);
   const { config = {}, data = {}, log = () => undefined, tls = false, durable = false } = options;
-  for (const [name, value] of Object.entries({ tls, durable })) {
+  const { singleShard = false } = options;
+  for (const [name, value] of Object.entries({ tls, durable, singleShard })) {
     if (typeof value === 'boolean') continue;
     throw new TypeError(`${name} must be true or false, not ${shown(value)}`);
   }
   if (typeof log !== 'function') throw new TypeError(`log must be a function, not ${shown(log)}`);
   checkObject('data', data);
-  const directives = { ...defaults, ...checkDirectives(config, refusal) };
+  const primaries = whole('primaries', options.primaries ?? (singleShard ? 1 : 3), 1);
+  if (singleShard && primaries > 1) {
+    throw new TypeError(`singleShard needs one primary, not ${primaries}`);
+  }
+  const directives = {
+    ...defaults,
+    ...checkDirectives(config, refusal),
+    ...(singleShard && { 'slotmesh-single-shard': 'yes' }),
+  };
   const { extensions = [] } = options;
   return {
     directives,
@@ -96,8 +112,8 @@ function check(
     startMs: options.now === undefined ? null : instantMs(options.now),
     tls,
     durable,
-    primaries: whole('primaries', options.primaries ?? 3, 1),
-    replicas: whole('replicas', options.replicas ?? 1, 0),
+    primaries,
+    replicas: whole('replicas', options.replicas ?? (singleShard ? SINGLE_SHARD_REPLICAS : 1), 0),
     proxy: checkProxyOptions(options.proxy),
   };
 }

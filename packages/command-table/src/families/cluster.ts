@@ -416,6 +416,16 @@ export const CLUSTER = [
         complexity: 'O(N), N nodes',
       },
       {
+        name: 'single-shard',
+        arity: 3,
+        flags: 'admin noscript stale no_multi',
+        since: '9.0.0',
+        summary:
+          'Switches the mode in which the cluster stays one shard, and commands may cross slots',
+        complexity: 'O(N), N nodes',
+        arguments: [oneOf('action', [token('on', 'ON'), token('off', 'OFF')])],
+      },
+      {
         name: 'slaves',
         arity: 3,
         flags: 'admin stale',

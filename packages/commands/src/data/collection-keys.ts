@@ -46,7 +46,8 @@ export function storeDraft(
   const { buffer, starts, ends } = args;
   const { bytes, start, end } = draft;
   context.creating(args, i);
-  const { database, slot } = context;
+  const { database } = context;
+  const slot = context.slotOf(args, i);
   database.setCollection(slot, buffer, starts[i], ends[i], kind, bytes, start, end, NO_EXPIRY);
   draft.clear();
 }

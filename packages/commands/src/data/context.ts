@@ -5,6 +5,7 @@
 
 import type { Collections } from '@slotmesh/collections';
 import type { Command, Family, ServedCommand } from '@slotmesh/command-table';
+import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Database, VALUE_BYTES_MAX, type ValueKind } from '@slotmesh/keyspace';
 import type { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
@@ -75,7 +76,7 @@ export class DataContext {
 
   command!: Command;
   database!: Database;
-  /** The slot of the command's keys in cluster mode, else 0: where the keyspace keeps them. */
+  /** The slot of the command's keys in cluster mode, else 0. It is -1 if they are in several slots: see {@link slotOf}. */
   slot = 0;
   /** Wall clock, Unix milliseconds, one value for the whole command. */
   nowMs = 0;
@@ -102,6 +103,12 @@ export class DataContext {
 
   get expiry(): ElementExpiry {
     return this.server.dataset;
+  }
+
+  /** Where the keyspace keeps the key of argument `i`. A command that may have several keys must use this in place of {@link slot}. */
+  slotOf(args: Arguments, i: number): number {
+    const { slot } = this;
+    return slot >= 0 ? slot : keySlotOfRange(args.buffer, args.starts[i], args.ends[i]);
   }
 
   // ---- where the command comes from ------------------------------------------------------------------------------
@@ -178,7 +185,7 @@ export class DataContext {
     // Looking the key up deletes an expired key first, so that its event precedes the new key's.
     if (!isNotified && this.database.expiringCount === 0) return;
     const { buffer, starts, ends } = args;
-    const exists = this.database.find(this.slot, buffer, starts[i], ends[i], this.nowMs);
+    const exists = this.database.find(this.slotOf(args, i), buffer, starts[i], ends[i], this.nowMs);
     if (!exists && isNotified) this.noted(args, i, KeyEventClass.created, 'new');
   }
 

@@ -8,8 +8,8 @@ import { WRONG_TYPE } from './errors.ts';
 
 /** Looks argument `i` up for a command that answers with what it finds, and counts whether it was there. */
 export function findForRead(context: DataContext, args: Arguments, i: number): boolean {
-  const { database, slot, nowMs, stats } = context;
-  if (database.find(slot, args.buffer, args.starts[i], args.ends[i], nowMs)) {
+  const { database, nowMs, stats } = context;
+  if (database.find(context.slotOf(args, i), args.buffer, args.starts[i], args.ends[i], nowMs)) {
     stats.keyspaceHits++;
     return true;
   }
@@ -20,8 +20,8 @@ export function findForRead(context: DataContext, args: Arguments, i: number): b
 
 /** Looks argument `i` up for a command that is about to change it. */
 export function findForWrite(context: DataContext, args: Arguments, i: number): boolean {
-  const { database, slot, nowMs } = context;
-  return database.find(slot, args.buffer, args.starts[i], args.ends[i], nowMs);
+  const { database, nowMs } = context;
+  return database.find(context.slotOf(args, i), args.buffer, args.starts[i], args.ends[i], nowMs);
 }
 
 /**
@@ -63,8 +63,8 @@ export function peekForRead(context: DataContext, args: Arguments, i: number): b
 
 /** Deletes argument `i`; true if it was there. */
 export function deleteKey(context: DataContext, args: Arguments, i: number): boolean {
-  const { database, slot, nowMs } = context;
-  return database.delete(slot, args.buffer, args.starts[i], args.ends[i], nowMs);
+  const { database, nowMs } = context;
+  return database.delete(context.slotOf(args, i), args.buffer, args.starts[i], args.ends[i], nowMs);
 }
 
 /** Deletes argument 1, which was given an expiry that is over already. Not on a replica: its primary says when keys go. */

@@ -5,7 +5,6 @@
 // when it ends, also if it throws.
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
-import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
 import { OverBudgetError } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
@@ -23,6 +22,7 @@ import { requireRoom } from './capacity.ts';
 import type { CommandHandler } from './command-handler.ts';
 import { type CommandCaller, CommandContext } from './context.ts';
 import { Gate } from './gate.ts';
+import { commonSlot } from './routing.ts';
 import type { ServerState } from './server-state.ts';
 
 /** EXEC, a script in it, and a command of the script: deeper calls get their contexts when they come. */
@@ -45,6 +45,8 @@ export class Calls implements CommandCaller {
   #isRepeated = false;
   /** What the keyspace had counted when the outermost command began. */
   #outerChanges = 0;
+  /** The slot of the last command with keys inside the outermost one; -1 before the first. */
+  #innerSlot = -1;
 
   constructor(server: ServerState, handlers: readonly (CommandHandler | null)[]) {
     this.gate = new Gate(server);
@@ -122,7 +124,7 @@ export class Calls implements CommandCaller {
     context.slot = slot < 0 ? this.#slotOf(command, args) : slot;
     const { leavingSlots } = server.moves;
     if (leavingSlots.isActive && command.keys.length > 0 && availability.replaySession === null) {
-      leavingSlots.arrive(context.slot);
+      this.#arrive(context, args);
     }
     context.nowMs = server.nowMs;
     context.dirty = false;
@@ -130,6 +132,8 @@ export class Calls implements CommandCaller {
     context.isReplaced = false;
     context.isRepeated = this.#isRepeated;
     this.#isRepeated = false;
+    context.hasCrossed = false;
+    if (context.slot < 0) context.noteCrossing();
     const { reply } = session;
     const before = reply.length;
     const changes = keyspace.changeCount - keyspace.expiredCount;
@@ -139,7 +143,10 @@ export class Calls implements CommandCaller {
       keyspace.expiredKeys = this.#expiryFor(session, command);
     }
     server.callDepth = depth + 1;
-    if (depth === 0) this.#outerChanges = changes;
+    if (depth === 0) {
+      this.#outerChanges = changes;
+      this.#innerSlot = -1;
+    } else this.#compareSlots(context);
     try {
       const isWrite = (command.flags & CommandFlag.write) !== 0;
       if (isWrite) requireRoom(context, args, changes !== this.#outerChanges);
@@ -159,14 +166,33 @@ export class Calls implements CommandCaller {
     return context;
   }
 
-  /** The slot of the first key; 0 outside of a cluster, and if there is no key. */
+  /** The slot of all keys, or -1 if they have several. It is 0 outside of a cluster, and if there is no key. */
   #slotOf(command: Command, args: Arguments): number {
     if (this.#server.ports.cluster === null || command.keys.length === 0) return 0;
     const keys = this.#keys;
     findKeys(command, args, keys);
-    if (keys.count === 0) return 0;
-    const first = keys.positions[0];
-    return keySlotOfRange(args.buffer, args.starts[first], args.ends[first]);
+    return keys.count === 0 ? 0 : commonSlot(args, keys);
+  }
+
+  /** Deletes what is left of the slots of the command's keys, before it can see that. */
+  #arrive(context: CommandContext, args: Arguments): void {
+    const { leavingSlots } = this.#server.moves;
+    if (context.slot >= 0) {
+      leavingSlots.arrive(context.slot);
+      return;
+    }
+    const keys = this.#keys;
+    findKeys(context.command, args, keys);
+    const slots = keys.positions.slice(0, keys.count).map((i) => context.slotOf(args, i));
+    for (const slot of slots) leavingSlots.arrive(slot);
+  }
+
+  /** A script or a transaction crosses slots if its commands together do. */
+  #compareSlots({ command, slot }: CommandContext): void {
+    if (command.keys.length === 0 || (command.flags & CommandFlag.script) !== 0) return;
+    const before = this.#innerSlot;
+    if (slot < 0 || (before >= 0 && before !== slot)) this.#contexts[0].noteCrossing();
+    this.#innerSlot = slot;
   }
 
   // ---- expired keys ----------------------------------------------------------------------------------------------

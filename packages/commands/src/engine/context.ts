@@ -41,6 +41,8 @@ export class CommandContext extends DataContext {
   readonly #caller: CommandCaller;
   /** The command runs again, because what its client waited for has happened. */
   isRepeated = false;
+  /** {@link noteCrossing} has counted this call. */
+  hasCrossed = false;
 
   constructor(server: ServerState, caller: CommandCaller, isInner: boolean) {
     super(server, isInner);
@@ -61,6 +63,22 @@ export class CommandContext extends DataContext {
     const { observer, ports } = this.server;
     if (observer.monitors.size === 0) return;
     observer.monitors.show(this.session, this.command.fullName, args, ports.clock.wallUs());
+  }
+
+  // ---- keys of several slots -------------------------------------------------------------------------------------
+
+  /** Whether the command may use keys of any slot. A primary or a file may come from a server that has no slots. */
+  get mayCrossSlots(): boolean {
+    const { cluster } = this.server.ports;
+    return cluster === null || this.isFromPrimary || cluster.singleShard?.isOn === true;
+  }
+
+  /** Counts this call, once, as one that a cluster with several shards would refuse. */
+  noteCrossing(): void {
+    const { ports, availability, stats } = this.server;
+    if (this.hasCrossed || this.isRepeated || ports.cluster === null) return;
+    this.hasCrossed = true;
+    if (availability.replaySession === null) stats.crossings[this.command.id]++;
   }
 
   // ---- waiting ---------------------------------------------------------------------------------------------------

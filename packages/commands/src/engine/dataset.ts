@@ -52,6 +52,13 @@ export class Dataset implements ElementExpiry {
     return this.#server.databases;
   }
 
+  /** Adds empty databases until there are `count`. */
+  growDatabases(count: number): void {
+    const { keyspace, databases } = this.#server;
+    keyspace.growDatabases?.(count);
+    databases.push(...keyspace.databases.slice(databases.length));
+  }
+
   get types(): DataTypes {
     return this.#server.types;
   }

@@ -13,6 +13,7 @@
 // two writes. If it meets a key that is migrating or at another node, the whole unit is withdrawn (undo-log.ts): its client waits, or is
 // told to try again. A unit that has had an effect is never withdrawn.
 
+import type { Route } from '@slotmesh/cluster-core';
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
@@ -48,7 +49,7 @@ const HARMLESS: ReadonlySet<string> = new Set(['ping', 'echo', 'time', 'info', '
 const CHANGES = CommandFlag.write | CommandFlag.mayReplicate;
 
 export class Gate {
-  /** The slot of the keys of the command that has passed last; 0 outside of a cluster and without keys, -1 = not known. */
+  /** The slot of the keys of the command that has passed last; 0 outside of a cluster and without keys, -1 = several, or not known. */
   slot = 0;
   /** The script or transaction of a client that runs, or has run last. */
   readonly unit: Unit = new Unit();
@@ -104,13 +105,20 @@ export class Gate {
           request.prepareExec(transaction, session, nowMs);
     this.#hasKeys = hasKeys;
     if (!hasKeys) return null;
-    const route = cluster.route(request);
+    const slot = request.crossSlot ? -1 : request.slot;
+    const route = this.#routeOf(cluster, request);
     // A paused script may have deleted the key, and create it again.
     if (route.kind === 'ask' && server.availability.isBusy) return busyText(server);
     if (route.kind === 'ask') this.#awaitAbsence(session);
     if (route.kind !== 'serve') return redirectionText(route, cluster, session);
-    this.slot = request.slot;
+    this.slot = slot;
     return null;
+  }
+
+  /** A single shard has all slots, so the first key stands for the others. */
+  #routeOf(cluster: ClusterPort, request: CommandRoute): Route {
+    if (request.crossSlot && cluster.singleShard?.isOn) request.crossSlot = false;
+    return cluster.route(request);
   }
 
   /**
@@ -178,7 +186,8 @@ export class Gate {
     if (pause.mode !== null && this.isPaused(session, command)) return UNTIL_PAUSE_ENDS;
     if (!keysInTransit.isEmpty && this.#isHeld(command, args)) return UNTIL_KEYS_ARRIVE;
     if (cluster === null) return null;
-    if (cluster.serves(wait.slot, (command.flags & CommandFlag.write) !== 0)) return null;
+    const writes = (command.flags & CommandFlag.write) !== 0;
+    if (wait.slot >= 0 && cluster.serves(wait.slot, writes)) return null;
     const request = this.#route;
     request.prepare(command, args, session, nowMs);
     request.asking = hasAsked(cluster, wait);
@@ -189,7 +198,7 @@ export class Gate {
         !(end - start === key.length && sameBytes(key, 0, bytes, start, end)) &&
         table.pairOf(session, table.names.find(database, bytes, start, end)) !== NONE,
     };
-    const route = cluster.route(request);
+    const route = this.#routeOf(cluster, request);
     if (route.kind === 'ask') this.#awaitAbsence(session);
     return route.kind === 'serve' ? null : redirectionText(route, cluster, session);
   }
@@ -198,12 +207,12 @@ export class Gate {
   lostKeys(session: Session, wait: WaitForKeys): string | null {
     const { cluster } = this.#server.ports;
     if (cluster === null) return null;
-    const request = this.#route.prepareSlot(wait.slot, wait.command, session, this.#server.nowMs);
+    const request = this.#route.prepareWait(wait, session, this.#server.nowMs);
     request.asking = hasAsked(cluster, wait);
-    const route = cluster.route(request);
+    const route = this.#routeOf(cluster, request);
     // While a slot migrates its missing keys are asked for elsewhere, but a client that waits here is still served.
-    const isLost = route.kind === 'moved' || route.kind === 'clusterDown';
-    return isLost ? redirectionText(route, cluster, session) : null;
+    const isServed = route.kind === 'serve' || route.kind === 'ask' || route.kind === 'tryAgain';
+    return isServed ? null : redirectionText(route, cluster, session);
   }
 
   // ---- scripts and transactions ----------------------------------------------------------------------------------
@@ -217,7 +226,8 @@ export class Gate {
     unit.begin(session.asking);
     if (cluster === null) return;
     const { clusterState, migratingSlots, importingSlots } = cluster.topology;
-    if (this.#hasKeys) unit.slot = this.slot;
+    if (this.#hasKeys) unit.slot = this.slot >= 0 ? this.slot : this.#route.slot;
+    unit.mayCrossSlots = cluster.singleShard?.isOn === true;
     unit.beganReadable = clusterState === 'ok';
     unit.beganWritable = unit.beganReadable && (cluster.mayWrite?.() ?? true);
     if (keysInTransit.isEmpty && migratingSlots.size === 0 && importingSlots.size === 0) return;
@@ -329,15 +339,19 @@ export class Gate {
     const { unit } = this;
     const writes = (command.flags & CommandFlag.write) !== 0;
     let slot = keySlot;
+    let isCrossing = false;
     if (slot < 0 || !cluster.serves(slot, writes)) {
       const request = this.#route;
       const hasKeys = request.prepare(command, args, session, this.#server.nowMs);
       slot = hasKeys ? request.slot : -1;
+      isCrossing = request.crossSlot;
       const refusal = hasKeys ? this.#innerRouteRefusal(cluster, session, request) : null;
       if (refusal !== null) return refusal;
     }
-    if (slot >= 0 && script !== null && !script.useSlot(slot)) return OTHER_SLOT;
-    this.slot = Math.max(slot, 0);
+    if (slot >= 0 && script !== null && !script.useSlot(slot) && !unit.mayCrossSlots) {
+      return OTHER_SLOT;
+    }
+    this.slot = isCrossing ? -1 : Math.max(slot, 0);
     if (unit.settledKeys !== null) {
       const refusal = this.#guard(session, command, args, unit.settledKeys, script);
       if (refusal !== null) return refusal;
@@ -349,6 +363,7 @@ export class Gate {
   #innerRouteRefusal(cluster: ClusterPort, session: Session, request: CommandRoute): string | null {
     const { unit } = this;
     request.isQueueing = false;
+    if (unit.mayCrossSlots) request.crossSlot = false;
     request.asking = unit.asking;
     request.hasBegun = request.write ? unit.beganWritable || unit.hasWritten : unit.beganReadable;
     request.settledKeys = unit.settledKeys;
@@ -362,7 +377,7 @@ export class Gate {
       case 'tryAgain':
         return this.#withdraw(TRY_AGAIN, NOT_LOCAL);
       case 'moved':
-        if (route.slot !== unit.slot) return NOT_LOCAL;
+        if (route.slot !== unit.slot && !unit.mayCrossSlots) return NOT_LOCAL;
         return this.#withdraw(
           redirectionText(route, cluster, session.caller ?? session),
           NOT_LOCAL,
@@ -394,11 +409,11 @@ export class Gate {
     }
     if ((flags & CommandFlag.script) !== 0) return null;
     const keys = this.#keysOf(command, args);
-    if (keys.length > 0) leavingSlots.arrive(this.slot);
-    const { slot } = this;
     const target = targetDatabase(command, args, database, databases.length);
     for (const i of keys) {
-      const key = { slot, bytes: args.buffer, start: args.starts[i], end: args.ends[i] };
+      const [bytes, start, end] = [args.buffer, args.starts[i], args.ends[i]];
+      const key = { slot: keySlotOfRange(bytes, start, end), bytes, start, end };
+      leavingSlots.arrive(key.slot);
       settledKeys.add(database, key.bytes, key.start, key.end);
       if (!undo.isOpen) continue;
       undo.save(database, key, (flags & CHANGES) !== 0, nowMs);

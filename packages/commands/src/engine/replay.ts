@@ -3,18 +3,16 @@
 // They run as the stream of a primary does: without routing or any other check, and with expired keys in place, because a later command
 // may need them. But a command that fails ends nothing, and neither a client nor a sink learns of any change.
 
-import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { ArgumentQueue, type QueueReader } from '../bytes/argument-queue.ts';
 import { latin1 } from '../bytes/bytes.ts';
-import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { COMMAND_FAILED, CROSS_SLOT, DATABASE_FULL } from '../data/errors.ts';
+import { COMMAND_FAILED, DATABASE_FULL } from '../data/errors.ts';
 import { importsOfNote } from '../dataset/import-notes.ts';
 import { innerSession } from '../sessions/inner-session.ts';
 import { CommandBatch } from './batch.ts';
 import type { Calls } from './call.ts';
 import type { LookAhead } from './look-ahead.ts';
-import { commonSlot } from './routing.ts';
 import type { ServerState } from './server-state.ts';
 import { slotFlushesOf } from './slot-flushes.ts';
 import { unknownCommandText } from './unknown-command.ts';
@@ -66,13 +64,6 @@ const ALSO_RUN: ReadonlySet<string> = new Set([
   'script|flush',
   'cluster|syncslots',
 ]);
-/** Commands that do the same for each of their keys, with the arguments per key. MSETNX is in a file only if it has set its keys. */
-const BY_KEY: ReadonlyMap<string, { readonly name: string; readonly step: number }> = new Map([
-  ['del', { name: 'DEL', step: 1 }],
-  ['unlink', { name: 'DEL', step: 1 }],
-  ['mset', { name: 'SET', step: 2 }],
-  ['msetnx', { name: 'SET', step: 2 }],
-]);
 /** Errors that are caused by the words of a command, and not by the data that it meets. */
 const NOT_UNDERSTOOD =
   /^ERR (syntax error|unknown|unsupported|unrecognized|wrong number of arg|invalid stream ID|DB index|DUMP payload|bad data format)|not allowed in cluster mode|cluster support disabled/i;
@@ -93,7 +84,6 @@ export class FileReplay implements Replay {
   readonly #batch = new CommandBatch();
   /** Where each command of the batch begins in the file. */
   readonly #positions = new Float64Array(this.#batch.commands.length);
-  readonly #found = new FoundKeys();
   /** How many commands of the batch have begun. */
   #begunCount = 0;
   #queue: ArgumentQueue | null = null;
@@ -171,31 +161,7 @@ export class FileReplay implements Replay {
     if (command === null) return this.#applyEach(slotFlushesOf(args) ?? []);
     if (command.fullName === 'echo') this.#readNote(args);
     const matters = (command.flags & CHANGES) !== 0 || ALSO_RUN.has(command.fullName);
-    if (!matters) return 'ok';
-    if (slot < 0 && this.#spansSlots(command, args)) return this.#applyByKey(command, args);
-    return this.#run(command, args, slot);
-  }
-
-  /** A server outside of a cluster may have written the file. The commands of a script find their slots themselves. */
-  #spansSlots(command: Command, args: Arguments): boolean {
-    const { onlyKey, flags } = command;
-    if (onlyKey > 0 || this.#server.ports.cluster === null) return false;
-    if ((flags & CommandFlag.script) !== 0) return false;
-    const found = this.#found;
-    return findKeys(command, args, found) && found.count > 1 && commonSlot(args, found) < 0;
-  }
-
-  /** Handlers keep all keys of a command in one slot, so each key gets a command of its own. */
-  #applyByKey({ fullName }: Command, args: Arguments): ReplayOutcome {
-    const form = BY_KEY.get(fullName);
-    if (form === undefined) return this.#fail(fullName, CROSS_SLOT);
-    const commands: Arguments[] = [];
-    for (let i = 1; i < args.count; i += form.step) {
-      const command = new CommandBuffer().begin(form.name);
-      for (let j = i; j < Math.min(i + form.step, args.count); j++) command.argument(args, j);
-      commands.push(command);
-    }
-    return this.#applyEach(commands);
+    return matters ? this.#run(command, args, slot) : 'ok';
   }
 
   #readNote(args: Arguments): void {
@@ -274,7 +240,7 @@ export class FileReplay implements Replay {
 /** Whether the server that wrote the command would have executed it. */
 function losesWrite(name: string, error: string): boolean {
   if (name === 'function|load' || name === 'function|restore') return !/already exists/.test(error);
-  return [DATABASE_FULL, COMMAND_FAILED, CROSS_SLOT].includes(error) || NOT_UNDERSTOOD.test(error);
+  return [DATABASE_FULL, COMMAND_FAILED].includes(error) || NOT_UNDERSTOOD.test(error);
 }
 
 function errorIn(bytes: Uint8Array, start: number, end: number): string | null {

@@ -12,6 +12,7 @@ import { CROSS_SLOT, TRY_AGAIN } from '../data/errors.ts';
 import type { KeysInTransit } from '../migration/keys-in-transit.ts';
 import type { NameSet } from '../names/name-table.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
+import type { WaitForKeys } from '../services/blocking/waits.ts';
 import { databaseAfter, targetDatabase } from '../services/named-databases.ts';
 import type { Session } from '../sessions/session.ts';
 import { Transaction } from '../sessions/transaction.ts';
@@ -119,9 +120,10 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     return this;
   }
 
-  /** Asks whether this node still serves the slot of a blocked client. No key is read, and none counts as missing. */
-  prepareSlot(slot: number, command: Command, session: Session, nowMs: number): this {
+  /** Asks whether this node still serves the slots of a blocked client. No key is read, and none counts as missing. */
+  prepareWait({ slot, command, args }: WaitForKeys, session: Session, nowMs: number): this {
     this.prepareWrite(slot);
+    if (slot < 0) this.#addKeys(command, args);
     this.keyCount = 1;
     this.#ask(command.flags, session, nowMs);
     return this;

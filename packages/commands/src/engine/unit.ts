@@ -12,6 +12,8 @@ export class Unit {
   /** When the unit began, the cluster was up; and the lease allowed writes. */
   beganReadable = false;
   beganWritable = false;
+  /** When the unit began, the cluster was a single shard. */
+  mayCrossSlots = false;
   /** A script has been paused, so anything may have changed in the cluster. */
   wasPaused = false;
   hasWritten = false;

@@ -257,7 +257,8 @@ export class OpenKey implements WritableKey, ValueOwner {
 
   #store(): void {
     const { context, args } = this.#scope;
-    const { database, slot } = context;
+    const { database } = context;
+    const slot = context.slotOf(args, this.argument);
     const { buffer } = args;
     const from = args.starts[this.argument];
     const to = args.ends[this.argument];

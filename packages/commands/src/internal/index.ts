@@ -15,4 +15,5 @@ export type { ClusterPort, CutOffPort } from '../ports/cluster-port.ts';
 export type { PersistenceFacts, PersistencePort } from '../ports/persistence-port.ts';
 export type { AuthPort, ClockPort, Ports, ServerFacts, ServerPort } from '../ports/ports.ts';
 export type { ReplicationPort } from '../ports/replication-port.ts';
+export { type SingleShardPort, STAYS_ONE_SHARD } from '../ports/single-shard-port.ts';
 export { SETTING_DEFAULTS } from '../services/settings.ts';

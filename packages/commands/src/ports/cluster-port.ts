@@ -15,6 +15,7 @@ import type { Session } from '../sessions/session.ts';
 import type { AutomationPort } from './automation-port.ts';
 import type { DefinitionsPort } from './definitions-port.ts';
 import type { DurablePort } from './durable-port.ts';
+import type { SingleShardPort } from './single-shard-port.ts';
 
 /** One entry of CLUSTER EVENTS. A field that does not apply is '' or 0. */
 export interface ClusterEvent {
@@ -90,6 +91,8 @@ export interface ClusterPort {
   readonly cutOff?: CutOffPort | null;
   /** Null or missing: this node does not run with `--join`. */
   readonly automation?: AutomationPort | null;
+  /** Null or missing: no command of a client crosses slots. @internal */
+  readonly singleShard?: SingleShardPort | null;
   /** This node's own replication offset. */
   readonly replicationOffset: number;
   /** The failure reports about a node that have not expired. */

@@ -36,13 +36,13 @@ export function keyCountAt(
 
 /** Why the script may not run at all; null if it may. The other checks were made before the command, by the flags of the script. */
 export function startRefusal(
-  { server }: CommandContext,
+  context: CommandContext,
   flags: number,
   isReadOnly: boolean,
 ): string | null {
   if ((flags & ScriptFlag.isOldStyle) === 0) {
-    if ((flags & ScriptFlag.noCluster) !== 0 && server.ports.cluster !== null) return NO_CLUSTER;
+    if ((flags & ScriptFlag.noCluster) !== 0 && !context.mayCrossSlots) return NO_CLUSTER;
     return isReadOnly && (flags & ScriptFlag.noWrites) === 0 ? ONLY_READS : null;
   }
-  return isStale(server) ? PRIMARY_DOWN : null;
+  return isStale(context.server) ? PRIMARY_DOWN : null;
 }

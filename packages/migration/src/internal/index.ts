@@ -3,6 +3,8 @@
 export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';
 export { addressText } from '../coordinator/cluster-access.ts';
+export { crossingsOf, crossingsText } from '../operator/admin/single-shard.ts';
+export { isSingleShard } from '../operator/admin/survey.ts';
 export {
   type Caller,
   type Census,

@@ -37,7 +37,7 @@ const LIBRARIES_INTERVAL_MS = 10_000;
 const RATE_INTERVAL_MS_MIN = 500;
 const LATENCY_SAMPLES = 5;
 /** Other servers ignore the second section. */
-const INFO: Command = ['INFO', 'default', 'slotmesh'];
+const INFO: Command = ['INFO', 'default', 'slotmesh', 'crossslotstats'];
 /** The fields of CLUSTER INFO that do not change in a quiet cluster. */
 const STATE_FIELDS = /^cluster_(?:state|slots_\w+|known_nodes|size|\w+_epoch):.*$/gm;
 

@@ -15,7 +15,10 @@ export function joinList(config: Config): NodeAddress[] {
 }
 
 export function flagsOf(config: Config): StewardOptions['flags'] {
-  const [shards, replicas] = [config.number('slotmesh-shards'), config.number('slotmesh-replicas')];
+  const isOneShard = config.isOn('slotmesh-single-shard') && config.text('slotmesh-join') !== '';
+  const isImplied = isOneShard && !config.isGiven('slotmesh-shards');
+  const shards = isImplied ? 1 : config.number('slotmesh-shards');
+  const replicas = config.number('slotmesh-replicas');
   return {
     ...(shards > 0 && { shards }),
     ...(shards + replicas > 0 && { replicas }),

@@ -16,7 +16,7 @@ import {
 } from '@slotmesh/cluster-core';
 import { ClusterCore, type Probe } from '@slotmesh/cluster-core/internal';
 import type { DefinitionsPort, Session } from '@slotmesh/commands';
-import type { ClusterPort, CutOffPort } from '@slotmesh/commands/internal';
+import type { ClusterPort, CutOffPort, SingleShardPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Random } from '@slotmesh/machine';
 import type { SaveState } from '@slotmesh/migration';
@@ -104,6 +104,8 @@ export class ClusterNode implements ClusterPort, Stage {
   cutOff: CutOffPort | null = null;
   copies: CopiesPort | null = null;
   automation: SelfManagement | null = null;
+  /** @internal */
+  singleShard: SingleShardPort | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;

@@ -52,6 +52,7 @@ export function firstTable(
     file.loadedStop = conf.stoppedAt;
     file.loadedStarts = conf.starts;
     file.loadedCluster = conf.cluster;
+    file.loadedSingleShard = conf.singleShard;
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
     saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });

@@ -30,6 +30,8 @@ export class TableFile extends ReplacedFile {
   loadedStarts: string | undefined;
   /** See `NodesConf.cluster`. */
   loadedCluster: string | undefined;
+  /** See `NodesConf.singleShard`. */
+  loadedSingleShard: number | undefined;
   readonly #lock: FileLock;
 
   /** Locks the file, and deletes what a crash has left beside it. Throws a FileFailure. */

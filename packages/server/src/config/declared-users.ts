@@ -16,6 +16,7 @@ const INPUTS = [
   'acl-pubsub-default',
   'databases',
   'cluster-databases',
+  'slotmesh-single-shard',
   'cluster-enabled',
 ];
 
@@ -64,7 +65,9 @@ export class DeclaredUsers {
     const config = this.#config;
     this.#users ??= new Users(config.extensions.served.table, {
       get databaseCount() {
-        return config.number(config.isOn('cluster-enabled') ? 'cluster-databases' : 'databases');
+        if (!config.isOn('cluster-enabled')) return config.number('databases');
+        const wanted = config.isOn('slotmesh-single-shard') ? config.number('databases') : 0;
+        return Math.max(config.number('cluster-databases'), wanted);
       },
       allChannelsByDefault: () => config.text('acl-pubsub-default') === 'allchannels',
     });

@@ -51,7 +51,7 @@ const INCLUDES_MAX = 10_000;
 const INCLUDED_LENGTH_MAX = 4 * CONF_FILE_BYTES_MAX;
 
 /** Each database takes about 10 KB of the JavaScript heap, also while it is empty. */
-const DATABASES_MAX = 100_000;
+export const DATABASES_MAX = 100_000;
 
 /** Statements that are no directives, and why a file with one of them is refused. */
 const UNSUPPORTED = new Map([['sentinel', 'sentinel directive while not in sentinel mode']]);

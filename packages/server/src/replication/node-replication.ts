@@ -90,7 +90,8 @@ export class NodeReplication implements ReplicationPort, Stage {
   isPending = false;
   readonly #parts: NodeReplicationParts;
   readonly #replicas = new ReplicaConnections();
-  readonly #identities: ReplicaIdentities;
+  /** @internal */
+  readonly identities: ReplicaIdentities;
   readonly #upstream: Upstream;
   readonly #sender: SnapshotSender;
   readonly #streamFiles: StreamFiles;
@@ -137,7 +138,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       replication: this,
       processor: () => this.#processor,
     });
-    this.#identities = new ReplicaIdentities(parts, (client) =>
+    this.identities = new ReplicaIdentities(parts, (client) =>
       this.#machine.announcementOf(client),
     );
     this.#upstream = new Upstream(parts, {
@@ -484,7 +485,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   // ---- replicas ----------------------------------------------------------------------------------------------------
 
   replicaCommand(session: Session, args: Arguments): void {
-    if (this.#identities.answer(session, args)) return;
+    if (this.identities.answer(session, args)) return;
     if (!session.isReplica && this.copies?.intercept(session, args)) return;
     if (this.#membership?.intercept(session, args)) return;
     this.#replicas.add(session);
@@ -492,7 +493,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       kind: 'command',
       client: session.id,
       remoteHost: hostOf(session.address),
-      args,
+      args: this.identities.requestOf(session, args),
       hasPendingOutput: session.reply.length > 0 || session.transport.outputBytes > 0,
     });
     session.isReplica = this.#machine.isReplicaClient(session.id);
@@ -506,6 +507,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   replicaLeft(session: Session): void {
+    this.identities.forget(session);
     if (!this.#replicas.remove(session)) return;
     this.#input({ kind: 'clientClosed', client: session.id });
     this.#reviewWaits();

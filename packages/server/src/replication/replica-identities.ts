@@ -5,6 +5,8 @@
 // never replace this node. So a replica of another shard or cluster is told to try again later: this node's table may be behind.
 //
 // A replica that names no node id and is at no member's address is served. It may be a standalone replica, or a tool.
+//
+// A member that does not ask would also store all keys of a command in one slot. So it cannot follow a single shard.
 
 import type { Session } from '@slotmesh/commands';
 import { type Arguments, latin1 } from '@slotmesh/resp';
@@ -15,6 +17,21 @@ import type { NodeReplicationParts } from './replication-parts.ts';
 export const NODE_ID_QUESTION: readonly string[] = ['REPLCONF', 'node-id', '?'];
 /** Replicas of all servers keep their data after this code. */
 const NOT_ITS_PRIMARY = 'NOMASTERLINK This server is not the primary of that cluster node';
+
+const TOO_OLD =
+  'NOMASTERLINK This cluster is a single shard, which Redis, Valkey and older releases cannot follow';
+
+const FULL_PSYNC: Arguments = {
+  buffer: new TextEncoder().encode('PSYNC?-1'),
+  count: 3,
+  starts: Int32Array.of(0, 5, 6),
+  ends: Int32Array.of(5, 6, 8),
+};
+
+/** Whether the replication stream has, or has had, commands across slots. */
+export interface StreamCrossings {
+  readonly crossings: 'never' | 'now' | 'earlier';
+}
 
 /** What a replica has said about itself before PSYNC. */
 interface Announcement {
@@ -31,17 +48,36 @@ export class ReplicaIdentities {
   readonly #announcementOf: (client: number) => Announcement | undefined;
   /** The connections that have asked for this server's id. */
   readonly #informed = new WeakSet<Session>();
+  /** The connections of members that have not asked. */
+  readonly #older = new Set<Session>();
+  /** Null outside of a cluster. */
+  stream: StreamCrossings | null = null;
 
   constructor(parts: Parts, announcementOf: (client: number) => Announcement | undefined) {
     this.#parts = parts;
     this.#announcementOf = announcementOf;
   }
 
+  get hasOlderReplica(): boolean {
+    return this.#older.size > 0;
+  }
+
+  /** The command as replication has to see it. An older member gets a snapshot if the backlog may have commands that it cannot follow. */
+  requestOf(session: Session, args: Arguments): Arguments {
+    if (this.stream?.crossings !== 'earlier' || !this.#older.has(session)) return args;
+    const isPsync = latin1(args.buffer, args.starts[0], args.ends[0]).toLowerCase() === 'psync';
+    return isPsync ? FULL_PSYNC : args;
+  }
+
+  forget(session: Session): void {
+    this.#older.delete(session);
+  }
+
   /** Sees a client's REPLCONF, SYNC or PSYNC first. Returns true if it has answered the command. */
   answer(session: Session, args: Arguments): boolean {
     if (session.isReplica) return false;
     const word = (i: number) => latin1(args.buffer, args.starts[i], args.ends[i]).toLowerCase();
-    if (word(0) !== 'replconf') return this.#refuseIfMisled(session);
+    if (word(0) !== 'replconf') return this.#refuseIfUnfit(session);
     if (args.count !== NODE_ID_QUESTION.length || word(1) !== NODE_ID_QUESTION[1]) return false;
     const id = this.#parts.nodeId();
     if (id === null) session.reply.error(`ERR ${NO_CLUSTER}`);
@@ -50,30 +86,39 @@ export class ReplicaIdentities {
     return true;
   }
 
-  #refuseIfMisled(session: Session): boolean {
+  #refuseIfUnfit(session: Session): boolean {
     const replica = this.#announcementOf(session.id);
     if (replica === undefined || this.#informed.has(session)) return false;
-    if (!isMisled(this.#parts.members()?.topology ?? null, replica)) return false;
-    session.reply.error(NOT_ITS_PRIMARY);
+    const topology = this.#parts.members()?.topology ?? null;
+    const isMember =
+      topology !== null && (replica.nodeId !== null || nodesAt(topology, replica).length > 0);
+    if (isMisled(topology, replica)) session.reply.error(NOT_ITS_PRIMARY);
+    else if (isMember && this.stream?.crossings === 'now') session.reply.error(TOO_OLD);
+    else {
+      if (isMember) this.#older.add(session);
+      return false;
+    }
     return true;
   }
 }
 
+function nodesAt(topology: Topology, { host, listeningPort }: Announcement): NodeIndex[] {
+  return [...topology.nodes()].filter((node) => {
+    const address = topology.addressOf(node);
+    const ports = [address.port, address.altPort];
+    return address.host === host && listeningPort !== 0 && ports.includes(listeningPort);
+  });
+}
+
 /** `topology`: null outside of a cluster. */
-function isMisled(
-  topology: Topology | null,
-  { nodeId, host, listeningPort }: Announcement,
-): boolean {
+function isMisled(topology: Topology | null, replica: Announcement): boolean {
+  const { nodeId } = replica;
   if (topology === null) return nodeId !== null;
   if (nodeId !== null) {
     const node = topology.find(nodeId);
     return node === NO_NODE || followsOtherShard(topology, node);
   }
-  const there = [...topology.nodes()].filter((node) => {
-    const address = topology.addressOf(node);
-    const ports = [address.port, address.altPort];
-    return address.host === host && listeningPort !== 0 && ports.includes(listeningPort);
-  });
+  const there = nodesAt(topology, replica);
   // Behind a NAT, our own replica can seem to have the address of another node. So an address counts only while that node's primary is missing.
   const isLookingForPrimary = (node: NodeIndex): boolean =>
     followsOtherShard(topology, node) && isMissing(topology, topology.primaryOf(node));

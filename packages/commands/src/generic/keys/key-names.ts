@@ -49,12 +49,13 @@ function rename(
 
 /** Gives the value of the key of argument 1, expiry and all, to the key of argument `to`. Nothing large is copied. */
 function moveTo(context: CommandContext, args: Arguments, target: Database, to: number): void {
-  const { database, slot, nowMs } = context;
+  const { database, nowMs } = context;
+  const slot = context.slotOf(args, 1);
   const { buffer, starts, ends } = args;
   const value = database.detach(slot, buffer, starts[1], ends[1], nowMs);
   if (value === null) throw new Error('a key that was found is missing');
   try {
-    target.attach(slot, buffer, starts[to], ends[to], value);
+    target.attach(context.slotOf(args, to), buffer, starts[to], ends[to], value);
   } catch (error) {
     // The target is full. Where the value was there is room for it still.
     database.attach(slot, buffer, starts[1], ends[1], value);
@@ -64,10 +65,9 @@ function moveTo(context: CommandContext, args: Arguments, target: Database, to: 
 
 /** Stores a copy of the value of the key of argument 1, expiry and all, under the key of argument 2. */
 function copyTo(context: CommandContext, args: Arguments, target: Database): void {
-  const { database, slot } = context;
   const { buffer, starts, ends } = args;
   findForWrite(context, args, 1);
-  target.copyFound(slot, buffer, starts[2], ends[2], database);
+  target.copyFound(context.slotOf(args, 2), buffer, starts[2], ends[2], context.database);
 }
 
 interface CopyOptions {
@@ -87,7 +87,7 @@ export function copyCommand(context: CommandContext, args: Arguments, reply: Rep
   const target = context.server.databases[options.database];
   const { buffer, starts, ends } = args;
   const isThere = (): boolean =>
-    target.find(context.slot, buffer, starts[2], ends[2], context.nowMs);
+    target.find(context.slotOf(args, 2), buffer, starts[2], ends[2], context.nowMs);
   if (!findForRead(context, args, 1) || (!options.replace && isThere())) {
     reply.integer(0);
     return;
@@ -179,7 +179,7 @@ export function moveCommand(context: CommandContext, args: Arguments, reply: Rep
 
 /** The databases themselves stay where they are: their numbers change places. */
 export function swapdbCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  if (context.server.ports.cluster !== null) {
+  if (!context.mayCrossSlots) {
     context.error('ERR SWAPDB is not allowed in cluster mode');
     return;
   }
@@ -194,6 +194,7 @@ export function swapdbCommand(context: CommandContext, args: Arguments, reply: R
     return;
   }
   context.dirty = true;
+  context.noteCrossing();
   if (first !== second) {
     context.withExpired('hide', () =>
       watchedKeys.swapping(databases, first, second, context.nowMs),

@@ -78,10 +78,14 @@ function patternRefusal(
   i: number,
   option: string,
 ): string | null {
-  const { server, session, command, slot, isReplayed } = context;
+  const { server, session, command, isReplayed } = context;
   const { cluster } = server.ports;
   if (cluster !== null && latin1Of(args, i) !== '#') {
-    if (slotOfPattern(args, i) !== slot) return `ERR ${option} ${OTHER_SLOTS}`;
+    const slot = context.slotOf(args, 1);
+    if (slotOfPattern(args, i) !== slot) {
+      if (!context.mayCrossSlots) return `ERR ${option} ${OTHER_SLOTS}`;
+      context.noteCrossing();
+    }
     // Some of the keys may be at the other node, and would count as missing.
     const { migratingSlots, importingSlots } = cluster.topology;
     if (!isReplayed && (migratingSlots.has(slot) || importingSlots.has(slot))) return TRY_AGAIN;

@@ -1,5 +1,6 @@
 // The patterns of SORT behind BY and GET: `weight_*` names a key for each element, `user_*->name` a field of a hash, and `#` is the element.
 
+import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { ValueKind, writeBytes } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import type { CommandContext } from '../../engine/context.ts';
@@ -54,8 +55,9 @@ export class KeyPattern {
   }
 
   #read(key: Uint8Array, length: number): boolean {
-    const { database, server, session, slot, nowMs } = this.#context;
+    const { database, server, session, nowMs } = this.#context;
     const { stats, keyEvents } = server;
+    const slot = server.ports.cluster === null ? 0 : keySlotOfRange(key, 0, length);
     if (!database.find(slot, key, 0, length, nowMs)) {
       stats.keyspaceMisses++;
       keyEvents.publish(session.database, key, 0, length, KeyEventClass.missed, 'keymiss');

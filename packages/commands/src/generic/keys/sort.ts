@@ -226,7 +226,7 @@ function storeList(context: CommandContext, args: Arguments, i: number, texts: T
   list.push(false, texts, 0, texts.count);
   context.creating(args, i);
   context.database.setCollection(
-    context.slot,
+    context.slotOf(args, i),
     args.buffer,
     args.starts[i],
     args.ends[i],

@@ -41,6 +41,7 @@ import {
 import { clusterDurableCommand } from './durable.ts';
 import { clusterEventsCommand } from './events.ts';
 import { clusterSetslotCommand } from './set-slot.ts';
+import { clusterSingleShardCommand } from './single-shard.ts';
 import {
   clusterCancelslotmigrationsCommand,
   clusterGetslotmigrationsCommand,
@@ -91,6 +92,7 @@ export const CLUSTER: FamilyHandlers<'cluster'> = {
   'cluster|set-config-epoch': clusterSetConfigEpochCommand,
   'cluster|setslot': clusterSetslotCommand,
   'cluster|shards': clusterShardsCommand,
+  'cluster|single-shard': clusterSingleShardCommand,
   'cluster|slaves': clusterSlavesCommand,
   'cluster|slot-stats': clusterSlotStatsCommand,
   'cluster|slots': clusterSlotsCommand,

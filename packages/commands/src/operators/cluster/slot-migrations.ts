@@ -10,6 +10,7 @@ import { SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import type { ClusterPort } from '../../ports/cluster-port.ts';
+import { STAYS_ONE_SHARD } from '../../ports/single-shard-port.ts';
 import type {
   SlotExportPort,
   SlotExportStep,
@@ -68,10 +69,11 @@ export function answeringRefusals(context: CommandContext, act: () => void): voi
 }
 
 /** Why slots cannot migrate to or from this node at all; null = they can. */
-export function refusalOfMigrations({ topology }: ClusterPort): string | null {
+export function refusalOfMigrations({ topology, singleShard }: ClusterPort): string | null {
   if (topology.isReplica(topology.self)) {
     return 'Slot migration can only be used on primary nodes.';
   }
+  if (singleShard?.isOn) return STAYS_ONE_SHARD;
   if (topology.importingSlots.size > 0) return 'Slots are being manually imported';
   return topology.migratingSlots.size > 0 ? 'Slots are being manually migrated' : null;
 }

@@ -34,6 +34,7 @@ function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): Inf
     ['migrations_export', migrationFields(ports.exports?.list() ?? [])],
     ['migrations_import', migrationFields(moves.slotImports.list())],
     ['config_save_failing', saveError === null ? 0 : 1],
+    ['single_shard', cluster.singleShard?.isOn ? 1 : 0],
   ];
   const { machine } = topology.labelsOf(self);
   if (machine) fields.push(['machine_name', machine]);
@@ -45,6 +46,13 @@ function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): Inf
     fields.push([`eventstat_${kind}`, [['count', count]]]);
   }
   return fields;
+}
+
+/** The commands that a cluster with several shards would have refused. */
+export function crossSlotSection({ server: { table, stats } }: InfoSource): InfoFields {
+  return table.all
+    .filter(({ id }) => stats.crossings[id] > 0)
+    .map(({ id, fullName }) => [`crossslotstat_${fullName}`, [['calls', stats.crossings[id]]]]);
 }
 
 function migrationFields(all: readonly SlotMigrationFacts[]): InfoFields {

@@ -22,7 +22,7 @@ import {
   serverSection,
   statsSection,
 } from './info-sections.ts';
-import { slotmeshSection } from './info-slotmesh.ts';
+import { crossSlotSection, slotmeshSection } from './info-slotmesh.ts';
 import { tlsSection } from './info-tls.ts';
 import { modulesSection } from './module.ts';
 
@@ -61,6 +61,7 @@ const SECTIONS: readonly Section[] = [
   section('Keyspace', 'default', keyspaceSection),
   section('TLS', null, tlsSection),
   section('Slotmesh', null, slotmeshSection),
+  section('Crossslotstats', null, crossSlotSection),
 ];
 
 export function infoCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {

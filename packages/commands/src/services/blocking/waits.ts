@@ -131,6 +131,7 @@ export class WaitForKeys implements Wait {
   readonly kind = 'keys';
   readonly deadlineMs: number;
   readonly database: number;
+  /** -1 if the command's keys are in several slots. */
   readonly slot: number;
   /** The keys are these {@link args}, and those between them. */
   readonly firstKey: number;

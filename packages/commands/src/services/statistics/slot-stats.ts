@@ -119,7 +119,7 @@ export class SlotStats {
     args: Arguments,
     tookUs: number,
   ): (() => void) | undefined {
-    if (!this.#hasKeys(command, args)) return undefined;
+    if (slot < 0 || !this.#hasKeys(command, args)) return undefined;
     const at = slot << SLOT_BITS;
     const [cpuUs, bytes] = [this.#timeOf(command.id, tookUs), encodedLength(args)];
     return () => {
@@ -130,10 +130,10 @@ export class SlotStats {
   }
 
   #endInner(session: Session, args: Arguments, slot: number): void {
-    const isSame = this.#innerSlot === NO_SLOT || this.#innerSlot === slot;
+    const isSame = slot >= 0 && (this.#innerSlot === NO_SLOT || this.#innerSlot === slot);
     this.#innerSlot = isSame ? slot : SEVERAL_SLOTS;
     // The client has sent the commands of a transaction, but not those of a script.
-    if (session.transaction === null) return;
+    if (session.transaction === null || slot < 0) return;
     this.#counters[(slot << SLOT_BITS) + BYTES_IN] += encodedLength(args);
   }
 

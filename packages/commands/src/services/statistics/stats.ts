@@ -26,6 +26,8 @@ export class ServerStats {
   rejected: Float64Array;
   /** Commands that ran and answered with an error. */
   failed: Float64Array;
+  /** Calls that have used keys of several slots. @internal */
+  readonly crossings: Float64Array;
   /** Times of a command's calls; null where none was timed. */
   readonly histograms: (Histogram | null)[];
   /** Error replies by their first word. */
@@ -39,6 +41,7 @@ export class ServerStats {
     this.timedUs = new Float64Array(commandCount);
     this.rejected = new Float64Array(commandCount);
     this.failed = new Float64Array(commandCount);
+    this.crossings = new Float64Array(commandCount);
     this.histograms = new Array<Histogram | null>(commandCount).fill(null);
   }
 
@@ -79,6 +82,7 @@ export class ServerStats {
     this.timedUs.fill(0);
     this.rejected.fill(0);
     this.failed.fill(0);
+    this.crossings.fill(0);
     this.histograms.fill(null);
     this.errors.clear();
     this.denials.clear();

@@ -35,7 +35,8 @@ function openFound(context: DataContext, exists: boolean | null): boolean | null
 
 /** Creates a list without elements under the key of argument `i`, which does not exist. */
 export function createList(context: DataContext, args: Arguments, i: number): void {
-  const { database, slot } = context;
+  const { database } = context;
+  const slot = context.slotOf(args, i);
   context.creating(args, i);
   database.createCollection(slot, args.buffer, args.starts[i], args.ends[i], ValueKind.list, 1);
   listOf(context).create(database.foundCell);

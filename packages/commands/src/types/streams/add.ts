@@ -96,7 +96,8 @@ export function xaddCommand(context: DataContext, args: Arguments, reply: ReplyW
 
 /** Creates and opens an empty stream at argument `i`, where no key is. */
 export function createStream(context: DataContext, args: Arguments, i: number): void {
-  const { database, slot } = context;
+  const { database } = context;
+  const slot = context.slotOf(args, i);
   const { buffer, starts, ends } = args;
   database.createCollection(slot, buffer, starts[i], ends[i], ValueKind.stream, 0);
   streamsOf(context).create(database.foundCell);

@@ -22,7 +22,8 @@ export function reuseString(
   expireAtMs: ExpiryTime,
 ): boolean {
   if (length > REUSED_BYTES_MAX) return false;
-  const { database, slot, nowMs } = context;
+  const { database, nowMs } = context;
+  const slot = context.slotOf(args, i);
   const { touchOnFind } = database;
   database.touchOnFind = false;
   const isString = findForWrite(context, args, i) && database.foundKind === ValueKind.string;

@@ -32,7 +32,8 @@ function replyWithValue(
 ): boolean {
   // As findForRead does it, written out: a call less for the command that is sent most.
   const { database, stats } = context;
-  if (!database.find(context.slot, args.buffer, args.starts[i], args.ends[i], context.nowMs)) {
+  const slot = context.slotOf(args, i);
+  if (!database.find(slot, args.buffer, args.starts[i], args.ends[i], context.nowMs)) {
     stats.keyspaceMisses++;
     context.missed(args, i);
     reply.null();
@@ -72,7 +73,10 @@ export function setArgument(
     reuseString(context, args, key, end - start, expireAtMs)
   ) {
     database.foundBytes.set(buffer.subarray(start, end), database.foundStart);
-  } else database.setString(context.slot, buffer, starts[key], ends[key], start, end, expireAtMs);
+  } else {
+    const slot = context.slotOf(args, key);
+    database.setString(slot, buffer, starts[key], ends[key], start, end, expireAtMs);
+  }
   context.changed(args, key, KeyEventClass.string, event);
 }
 

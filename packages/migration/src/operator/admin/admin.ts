@@ -18,22 +18,24 @@ import { withKeyCounts } from '../health/key-counts.ts';
 import { type AcceptLossRequest, acceptLoss, recoveryForFix } from '../recovery/accept-loss.ts';
 import { type RecoverRequest, recover } from '../recovery/recover.ts';
 import { type AddNodeRequest, addNode } from './add-node.ts';
-import { create } from './create.ts';
+import { type CreateRequest, create } from './create.ts';
 import { type DurableRequest, switchDurable } from './durable.ts';
 import { type FailoverRequest, failover } from './failover.ts';
 import type { NodeName } from './node-names.ts';
 import { removeNode } from './remove-node.ts';
 import { fix, type MoveRequest, move, type RebalanceRequest, rebalance } from './reshard.ts';
+import { type SingleShardRequest, switchSingleShard } from './single-shard.ts';
 import { type AdminPlan, callTo, type Operation, planOf } from './steps.ts';
 import { isLive, type SurveyedNode, survey } from './survey.ts';
 
 /** What to do to a cluster. `create` forms one of the seeds. */
 export type AdminCommand =
-  | { readonly name: 'create'; readonly replicas: number; readonly durable?: boolean }
+  | CreateRequest
   | AddNodeRequest
   | { readonly name: 'remove-node'; readonly node: NodeName }
   | FailoverRequest
   | DurableRequest
+  | SingleShardRequest
   | AcceptLossRequest
   | RecoverRequest
   | RebalanceRequest
@@ -72,7 +74,7 @@ export class ClusterAdmin {
     const of = (operation: Operation) => planOf(run, operation, this.#onStep);
     switch (command.name) {
       case 'create':
-        return of(yield* create(run, command.replicas, command.durable ?? false));
+        return of(yield* create(run, command));
       case 'add-node':
         return of(yield* addNode(run, command));
       case 'remove-node':
@@ -81,6 +83,8 @@ export class ClusterAdmin {
         return of(yield* failover(run, command));
       case 'durable':
         return of(yield* switchDurable(run, command.mode));
+      case 'single-shard':
+        return of(yield* switchSingleShard(run, command));
       case 'accept-loss':
         return of(yield* acceptLoss(run, command));
       case 'recover':

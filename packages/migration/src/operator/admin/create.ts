@@ -21,34 +21,49 @@ import { PRICE, requireFit, stepsToOn } from './durable.ts';
 import { refuse } from './errors.ts';
 import { layOut, type Shard } from './layout.ts';
 import { placeOf } from './places.ts';
+import { requireSupport, stepsToMode } from './single-shard.ts';
 import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
 import { inspect, knows, type LiveNode, ownersOf } from './survey.ts';
+
+export interface CreateRequest {
+  readonly name: 'create';
+  readonly replicas: number;
+  readonly durable?: boolean;
+  /** The cluster promises to stay one shard, and serves commands across slots. */
+  readonly singleShard?: boolean;
+}
 
 /** The nodes are the seeds of the run. Those that are left over become further replicas. */
 export function* create(
   { cluster }: Run,
-  replicas: number,
-  isDurable: boolean,
+  { replicas, durable: isDurable = false, singleShard = false }: CreateRequest,
 ): ClusterTask<Operation> {
   const nodes = yield* inspect(cluster, cluster.seeds);
   const shardCount = Math.floor(nodes.length / (replicas + 1));
   if (shardCount === 0) {
     refuse(`${count(replicas, 'replica')} per primary need at least ${replicas + 1} nodes`);
   }
+  if (singleShard && shardCount > 1) {
+    refuse(`a single shard of ${count(nodes.length, 'node')} has ${nodes.length - 1} replicas`);
+  }
+  if (singleShard) requireSupport(nodes);
   requireDistinct(nodes);
   const shards = layOut(nodes, shardCount);
   if (isDurable) yield* requireFit(cluster, nodes, nodes);
   const durableSteps = (now: readonly LiveNode[]): Stages => (isDurable ? stepsToOn(now) : []);
+  const modeSteps = (now: readonly LiveNode[]): Stages =>
+    singleShard ? stepsToMode(now, true) : [];
   const isFormed = ownersOf(nodes).length > 0;
   const later: Step = { kind: 'wait', text: 'Turn durable writes on', detail: 'no node has slots' };
   return {
     stages: [
       ...missingSteps(nodes, shardCount),
+      ...modeSteps(nodes),
       ...(isDurable && !isFormed ? [[later]] : durableSteps(nodes)),
     ],
     *replan() {
       const now = yield* inspect(cluster, cluster.seeds);
-      return [...missingSteps(now, shardCount), ...durableSteps(now)];
+      return [...missingSteps(now, shardCount), ...modeSteps(now), ...durableSteps(now)];
     },
     remarks: [...warningsOf(shards, isDurable), ...(isDurable ? PRICE : []), ...mixWarnings(nodes)],
     whenDone: 'the nodes are a cluster already',

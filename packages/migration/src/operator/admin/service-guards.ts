@@ -10,6 +10,7 @@ import type { Step } from './steps.ts';
 import {
   isLive,
   isReachedBy,
+  isSingleShard,
   type LiveNode,
   ownersOf,
   replicasMinOf,
@@ -85,6 +86,7 @@ export function requireMovable(
   nodes: readonly SurveyedNode[],
   moves: readonly { readonly from: string; readonly to: string }[],
 ): void {
+  if (moves.length > 0) requireShardable(nodes);
   for (const move of moves) {
     const [from, to] = [move.from, move.to].map((id) => nodes.find((node) => node.id === id));
     if (from === undefined || to === undefined || !isLive(from) || !isLive(to)) continue;
@@ -96,6 +98,14 @@ export function requireMovable(
       `slots cannot move between ${on.name}, which has durable writes, and ${off.name}, which does not. Run 'durable ADDRESS on' or 'durable ADDRESS off' first`,
     );
   }
+}
+
+/** For what would make a second shard. @throws AdminError */
+export function requireShardable(nodes: readonly SurveyedNode[]): void {
+  if (!ownersOf(nodes).some(isSingleShard)) return;
+  refuse(
+    "the cluster is a single shard, so applications may use commands across slots. 'check' lists them, and 'single-shard ADDRESS off' ends the mode",
+  );
 }
 
 /** Why the keepers of the shard of `witness` could not change its record, if `leaving` were gone. */

@@ -78,6 +78,11 @@ export function isReachedBy(observer: LiveNode, node: Pick<SurveyedNode, 'id'>):
   return observer.report.view.nodes.some((entry) => entry.id === node.id && isReached(entry));
 }
 
+/** Whether the node is in the mode in which commands cross slots, and no slot moves. */
+export function isSingleShard({ report }: SurveyedNode): boolean {
+  return report?.info.get('single_shard') === '1';
+}
+
 const SETTINGS = [
   ...['min-replicas-to-write', 'min-replicas-max-lag', 'cluster-replica-no-failover'],
   ...['maxmemory-policy', 'replica-read-only', 'replica-ignore-maxmemory', 'import-mode'],
@@ -89,8 +94,8 @@ export function replicasMinOf({ report }: LiveNode): number {
 }
 
 const REPORT = [
-  // Other servers ignore the second section.
-  ['INFO', 'default', 'slotmesh'],
+  // Other servers know only the first section.
+  ['INFO', 'default', 'slotmesh', 'crossslotstats'],
   ['CLUSTER', 'INFO'],
   ['ACL', 'LIST'],
   ['CONFIG', 'GET', 'cluster-databases', 'slotmesh-json', 'slotmesh-bloom', ...SETTINGS],

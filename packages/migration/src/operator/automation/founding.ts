@@ -123,7 +123,11 @@ export function* found(
 
   // A node takes the offer only if it is as the census has seen it.
   yield* orderAll((node) => automationOrder('OFFER', formatRecord(record), node.id, node.record));
-  const { start } = planOf(run, yield* create(run, record.replicas, isDurable), onStep);
+  const { start } = planOf(
+    run,
+    yield* create(run, { name: 'create', replicas: record.replicas, durable: isDurable }),
+    onStep,
+  );
   if (start !== null) yield* start();
   yield* orderAll(() => automationOrder('SET', formatRecord({ ...record, version: 1 })));
 }

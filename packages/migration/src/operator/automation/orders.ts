@@ -6,6 +6,7 @@ import { count } from '../../plan/wording.ts';
 import { isSyncing, PRIMARIES_FOR_FAILOVER } from '../admin/agreement.ts';
 import { isDurable } from '../admin/durable-state.ts';
 import { refuse } from '../admin/errors.ts';
+import { requireShardable } from '../admin/service-guards.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
 import { isLive, replicasMinOf, type SurveyedNode, survey } from '../admin/survey.ts';
 import {
@@ -112,6 +113,7 @@ function withShape(
   if (shape.shards === record.shards && shape.replicas === record.replicas) return record;
   const problem = shapeProblem(shape, nodes.some(isDurable));
   if (problem !== null) refuse(problem);
+  if (shape.shards > 1) requireShardable(nodes);
   const strict = nodes.filter(isLive).find((node) => replicasMinOf(node) > shape.replicas);
   if (strict)
     refuse(`${strict.name} has min-replicas-to-write ${replicasMinOf(strict)}. Lower that`);

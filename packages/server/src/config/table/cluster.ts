@@ -104,6 +104,7 @@ export const CLUSTER_DIRECTIVES = [
   directive('slotmesh-shards', integer(0, 0, SLOT_COUNT), { fixed, used }),
   directive('slotmesh-replicas', integer(0, 0, REPLICAS_MAX), { fixed, used }),
   directive('slotmesh-durable', bool('no'), { fixed, used }),
+  directive('slotmesh-single-shard', bool('no'), { fixed, used }),
   directive('slotmesh-join-patience', integer(300, 1, INT_MAX), { used }),
 ];
 

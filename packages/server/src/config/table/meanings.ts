@@ -285,6 +285,8 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'The number of shards with which blank nodes found a cluster. With 0 they only join one.',
     'slotmesh-replicas': 'The number of replicas of each of those shards.',
     'slotmesh-durable': 'That cluster starts with [durable writes](durable-writes.md).',
+    'slotmesh-single-shard':
+      'A primary with all slots turns [the single-shard mode](single-shard.md) on, unless an operator has switched it before.',
     'slotmesh-join-patience':
       'Seconds until a spare node replaces an absent one. Primaries and copies are spread after a tenth of this without a change.',
   },

@@ -69,7 +69,8 @@ function store(
   sources: readonly Bitmap[],
   length: number,
 ): Bitmap {
-  const { database, slot } = context;
+  const { database } = context;
+  const slot = context.slotOf(args, 2);
   const { buffer, starts, ends } = args;
   context.creating(args, 2);
   const isInPlace = reuseString(context, args, 2, length, NO_EXPIRY);

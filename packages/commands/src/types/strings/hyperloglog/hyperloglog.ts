@@ -11,7 +11,8 @@ const UNION = new Uint8Array(REGISTER_COUNT);
 
 /** Creates an empty HyperLogLog, which the keyspace then has found. */
 function create(context: DataContext, args: Arguments): void {
-  const { database, slot, nowMs, collections } = context;
+  const { database, nowMs, collections } = context;
+  const slot = context.slotOf(args, 1);
   const { buffer, starts, ends } = args;
   context.creating(args, 1);
   database.reshape(slot, buffer, starts[1], ends[1], HyperLogLog.EMPTY_BYTES, nowMs);
