@@ -94,6 +94,8 @@ export interface SimulationOptions {
   readonly replication: ReplicationSetting;
   /** Durable writes are turned on before the faults begin. Default: only for the judge `durable`. */
   readonly durable?: boolean;
+  /** The cluster is a single shard, and clients cross slots. By default in half of the configured runs of the judge `durable` with one shard. */
+  readonly singleShard?: boolean;
   /** The seed draws directives, limits and settings of the proxy, and the run ends with a restart: docs/configuration.md. */
   readonly configured?: boolean;
   /** The applications of the judge `clients` also use JSON and Bloom filters. By default they do in a quarter of the configured runs. */

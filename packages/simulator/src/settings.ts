@@ -145,6 +145,7 @@ export interface Settings
       | 'masked'
       | 'databases'
       | 'durable'
+      | 'singleShard'
       | 'configured'
       | 'extensions'
     >
@@ -205,6 +206,9 @@ export function optionsWith(
   const isDurable = drawn.judge === 'durable';
   if (given.durable !== undefined && !isDurable) {
     throw new SettingsError("only the judge 'durable' turns durable writes on or off");
+  }
+  if (given.singleShard && !(isDurable && drawn.voters === 1)) {
+    throw new SettingsError("a single shard needs the judge 'durable', and one voter");
   }
   if (drawn.durable) checkRange('with durable writes, nodes', drawn.nodes, 3, NODES_MAX);
   const judge = judgeOf(drawn);

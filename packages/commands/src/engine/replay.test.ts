@@ -110,7 +110,8 @@ describe('a replay', () => {
     expect(slots.map((slot) => database.countInSlot(slot))).toEqual([1, 1, 1, 1]);
     problems(node, 'CLUSTER FLUSHSLOT 15495', 'TRIMSLOTS RANGES 1 0 4000', 'SFLUSH 7000 12000');
     expect(database.size).toBe(0);
-    expect(problems(node, 'RENAME a b')[0]).toMatch(/^0 unknown: .*CROSSSLOT/);
+    expect(problems(node, 'SET a 1', 'RENAME a b', 'COPY b c')).toEqual([]);
+    expect(slots.map((slot) => database.countInSlot(slot))).toEqual([0, 1, 1, 0]);
   });
 });
 

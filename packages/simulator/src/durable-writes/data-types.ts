@@ -100,6 +100,13 @@ const QUEUE: DataType = {
   },
 };
 
+/** Keys that end with this have their second log in another slot. */
+export const ACROSS_SLOTS = '/';
+
+function secondOf(key: string): string {
+  return key.endsWith(ACROSS_SLOTS) ? key.replace('}', "'}") : `${key}'`;
+}
+
 /** Further arguments are a command that takes time. The loops around it make the node look at its clock. */
 const APPEND_AND_PUBLISH = `local first = redis.call('APPEND', KEYS[1], ARGV[1])
 if ARGV[2] then
@@ -122,14 +129,14 @@ function appendToBoth(value: string, commands: Commands): Operation {
 /** A script for {@link LOGS}. It takes `workMs` between its two writes. */
 export function appendByScript(key: string, value: string, workMs = 0): Operation {
   const work = workMs === 0 ? [] : workWords(workMs).map(String);
-  return appendToBoth(value, [['EVAL', APPEND_AND_PUBLISH, '2', key, `${key}'`, value, ...work]]);
+  return appendToBoth(value, [['EVAL', APPEND_AND_PUBLISH, '2', key, secondOf(key), value, ...work]]);
 }
 
 /** Two strings that only grow. Transactions and scripts append to both. */
 export const LOGS: DataType = {
-  read: (key) => read(['MGET', key, `${key}'`], (state) => logsOf(state).map(orNull)),
+  read: (key) => read(['MGET', key, secondOf(key)], (state) => logsOf(state).map(orNull)),
   draw(key, value, dice) {
-    const appends = [key, `${key}'`].map((one) => ['APPEND', one, value]);
+    const appends = [key, secondOf(key)].map((one) => ['APPEND', one, value]);
     const appendToFirst: Step = (old) => {
       const [log, other] = logsOf(old);
       return [`${log}${value}|${other}`, log.length + value.length];

@@ -114,6 +114,12 @@ export class DurableRun {
     yield this.#eventually('N4', () =>
       spare.length === 0 || isKnown() ? null : 'a replica is missing',
     );
+    if (world.options.singleShard) {
+      const isOn = ({ server }: SimulatedNode) => server.cluster?.singleShard?.isOn;
+      yield this.#eventually('N4', () =>
+        (world.nodes as SimulatedNode[]).every(isOn) ? null : 'the single-shard mode does not start',
+      );
+    }
     if (world.options.durable) {
       yield this.#eventually('N4', () => (turnOn(world) ? null : 'the mode does not start'));
     } else for (const slot of this.#slots) world.history.guarantees.begin(slot, 0);

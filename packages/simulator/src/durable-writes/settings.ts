@@ -81,9 +81,11 @@ export function forDurable(
     return dice.sample(rows, dice.between(min, max));
   };
   const dice = draw('cluster');
-  const shape = dice.pick(SHAPES);
+  const shape = dice.pick(given.singleShard ? SHAPES.filter(([one]) => one === 1) : SHAPES);
   const nodes = given.nodes ?? shape[0] + shape[1];
   const voters = Math.min(given.voters ?? shape[0], nodes);
+  const mayBeSingle = voters === 1 && (given.configured ?? drawn.configured) === true;
+  const singleShard = given.singleShard ?? (mayBeSingle && draw('single shard').chance(0.5));
   // Forged messages of members, and disks that go back in time, are outside the promise.
   const general = faults.filter(({ name, breaks = 'tcp' }) => {
     return breaks === 'tcp' && (given.secret === true || !SECRET_FAULT_NAMES.includes(name));
@@ -126,10 +128,12 @@ export function forDurable(
     'cluster-durable-timeout': `${Math.round(draw('timeout').logarithmic(200, 1000))}`,
     'min-replicas-to-write': nodes > voters && draw('minimum').chance(0.25) ? '1' : '0',
     'slotmesh-writable-delay-ms': '0',
+    ...(singleShard && { 'slotmesh-single-shard': 'yes' }),
   };
   return {
     ...drawn,
     ...{ nodes, voters, start: 'files', durable: true },
+    ...(singleShard && { singleShard }),
     ...(appendfsync && { appendfsync }),
     // Runs with this directive have slow scripts.
     ...(draw('scripts').chance(0.15) && { busyThresholdMs: 100 }),

@@ -15,6 +15,7 @@ import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
 import {
+  ACROSS_SLOTS,
   appendByScript,
   CHANNEL,
   type DataType,
@@ -193,7 +194,8 @@ export class Traffic {
   }
 
   #newKey(slot: number, type: DataType): KeyHistory {
-    const key = `${APPLICATION_PREFIX}k${this.histories.length}{${keyForSlot(slot)}}`;
+    const end = this.#parts.world.options.singleShard ? ACROSS_SLOTS : '';
+    const key = `${APPLICATION_PREFIX}k${this.histories.length}{${keyForSlot(slot)}}${end}`;
     const history = new KeyHistory(key, slot, type, this.#parts.world.history.guarantees);
     this.histories.push(history);
     return history;
