@@ -53,3 +53,13 @@ it.each([
 ])('refuses %j', async (options, message) => {
   await expect(startCluster(options as never)).rejects.toThrow(message);
 });
+
+it('serves commands across slots in a single shard, also after a failover', async () => {
+  await expect(startCluster({ singleShard: true, primaries: 3 })).rejects.toThrow('one primary');
+  cluster = await startCluster({ singleShard: true, durable: true, data: { a: 'first' } });
+  expect(cluster.nodes).toHaveLength(3);
+  await cluster.nodeOf('a').call('RENAME', 'a', 'b');
+  cluster.nodeOf('a').kill();
+  await cluster.healed();
+  expect(await cluster.nodeOf('a').call('MGET', 'a', 'b')).toEqual([null, 'first']);
+});

@@ -126,7 +126,12 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       'judge',
     ),
     flag('durable', "'off': --judge durable without the mode, which must fail", SWITCH, 'durable'),
-    flag('single-shard', "'on': --judge durable with commands across slots; or 'off'", SWITCH, 'singleShard'),
+    flag(
+      'single-shard',
+      "'on': --judge durable with commands across slots; or 'off'",
+      SWITCH,
+      'singleShard',
+    ),
     flag('join', "'on', in place of --judge: a cluster that runs itself", SWITCH, 'join'),
     flag('nodes', 'nodes', NODES, 'nodes'),
     flag('voters', 'nodes that own slots', NODES, 'voters'),

@@ -129,7 +129,9 @@ function appendToBoth(value: string, commands: Commands): Operation {
 /** A script for {@link LOGS}. It takes `workMs` between its two writes. */
 export function appendByScript(key: string, value: string, workMs = 0): Operation {
   const work = workMs === 0 ? [] : workWords(workMs).map(String);
-  return appendToBoth(value, [['EVAL', APPEND_AND_PUBLISH, '2', key, secondOf(key), value, ...work]]);
+  return appendToBoth(value, [
+    ['EVAL', APPEND_AND_PUBLISH, '2', key, secondOf(key), value, ...work],
+  ]);
 }
 
 /** Two strings that only grow. Transactions and scripts append to both. */

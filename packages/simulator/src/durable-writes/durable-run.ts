@@ -117,7 +117,9 @@ export class DurableRun {
     if (world.options.singleShard) {
       const isOn = ({ server }: SimulatedNode) => server.cluster?.singleShard?.isOn;
       yield this.#eventually('N4', () =>
-        (world.nodes as SimulatedNode[]).every(isOn) ? null : 'the single-shard mode does not start',
+        (world.nodes as SimulatedNode[]).every(isOn)
+          ? null
+          : 'the single-shard mode does not start',
       );
     }
     if (world.options.durable) {
