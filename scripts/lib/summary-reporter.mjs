@@ -85,6 +85,7 @@ export default class SummaryReporter {
         project: file.project.name,
         file: file.relativeModuleId,
         ms: collectDuration + duration,
+        cpuMs: /** @type {{ cpuMs?: number }} */ (file.meta()).cpuMs ?? 0,
       };
     });
     writeFileSync(this.#output, JSON.stringify({ counts, times, finished }));

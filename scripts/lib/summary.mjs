@@ -76,18 +76,23 @@ export function sumCounts(all) {
 const SLOWEST_SHOWN = 15;
 
 /**
- * The slowest files of each project, below the sum of all its files.
+ * The files of each project that have taken most CPU time, below the sum of all its files. Each row also has the duration.
  *
- * @param {readonly { project: string, file: string, ms: number }[]} times
+ * @param {readonly { project: string, file: string, ms: number, cpuMs: number }[]} times
  */
 export function formatSlowest(times) {
-  /** @type {(ms: number, name: string) => string} */
-  const row = (ms, name) => `${(ms / 1000).toFixed(0).padStart(5)} s  ${name}`;
+  /** @type {(ms: number) => string} */
+  const seconds = (ms) => `${(ms / 1000).toFixed(0).padStart(5)} s`;
+  /** @type {(files: typeof times, name: string) => string} */
+  const row = (files, name) => {
+    const cpuMs = files.reduce((sum, file) => sum + file.cpuMs, 0);
+    const ms = files.reduce((sum, file) => sum + file.ms, 0);
+    return `${seconds(cpuMs)} of CPU in ${seconds(ms)}  ${name}`;
+  };
   const tables = [...new Set(times.map(({ project }) => project))].flatMap((name) => {
-    const files = times.filter(({ project }) => project === name).sort((a, b) => b.ms - a.ms);
-    const totalMs = files.reduce((sum, { ms }) => sum + ms, 0);
-    const slowest = files.slice(0, SLOWEST_SHOWN).map(({ ms, file }) => row(ms, `  ${file}`));
-    return [row(totalMs, `${name}: ${files.length} files, the slowest:`), ...slowest];
+    const files = times.filter(({ project }) => project === name).sort((a, b) => b.cpuMs - a.cpuMs);
+    const slowest = files.slice(0, SLOWEST_SHOWN).map((one) => row([one], `  ${one.file}`));
+    return [row(files, `${name}: ${files.length} files, the slowest:`), ...slowest];
   });
   return tables.join('\n');
 }

@@ -189,13 +189,14 @@ it('sums the counts of several runs, and lists the slowest files by project', ()
   const times = ['long', 'long', 'quick'].map((project, i) => ({
     project,
     file: `f${i}`,
-    ms: 1000 * (i + 1),
+    ms: 1000 * (5 - i),
+    cpuMs: 1000 * (i + 1),
   }));
   expect(formatSlowest(times).split('\n')).toEqual([
-    '    3 s  long: 2 files, the slowest:',
-    '    2 s    f1',
-    '    1 s    f0',
-    '    3 s  quick: 1 files, the slowest:',
-    '    3 s    f2',
+    '    3 s of CPU in     9 s  long: 2 files, the slowest:',
+    '    2 s of CPU in     4 s    f1',
+    '    1 s of CPU in     5 s    f0',
+    '    3 s of CPU in     3 s  quick: 1 files, the slowest:',
+    '    3 s of CPU in     3 s    f2',
   ]);
 });

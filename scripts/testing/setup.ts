@@ -6,6 +6,8 @@ import './source-lines.ts';
 import fc from 'fast-check';
 import { SEED } from '../lib/seed.mjs';
 import { hideExtraCertificates } from './extra-certificates.ts';
+import { noteFileCpu } from './file-cpu.ts';
 
 fc.configureGlobal({ seed: SEED });
 hideExtraCertificates();
+noteFileCpu();
