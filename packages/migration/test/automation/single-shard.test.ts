@@ -32,6 +32,17 @@ it('is created, refuses a second shard, and grows when the mode has ended', () =
   expect(() => site.operate({ name: 'single-shard', mode: 'on' })).toThrow('has 2 shards');
 });
 
+it('takes no replica that lacks the mode', () => {
+  const site = created(4);
+  site.answer = ({ address, command }) =>
+    address.host === site.address(3).host && command[0] === 'INFO'
+      ? new TextEncoder().encode(String(site.call(3, 'INFO')))
+      : undefined;
+  const command = { name: 'add-node', address: site.address(3), replicaOf: 'any' } as const;
+  expect(() => site.operate(command)).toThrow('10.0.0.4:6379 cannot be in a single shard');
+  expect(site.shards()).toEqual(['0+1+2:16384']);
+});
+
 it('is not created with several shards', () => {
   const site = Site.empty(4);
   const seeds = range(4).map((node) => site.address(node));

@@ -23,7 +23,7 @@ import { layOut, type Shard } from './layout.ts';
 import { placeOf } from './places.ts';
 import { requireSupport, stepsToMode } from './single-shard.ts';
 import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
-import { inspect, knows, type LiveNode, ownersOf } from './survey.ts';
+import { inspect, isSingleShard, knows, type LiveNode, ownersOf } from './survey.ts';
 
 export interface CreateRequest {
   readonly name: 'create';
@@ -135,6 +135,7 @@ function replicaSteps({ primary, replicas }: Shard, nodes: readonly LiveNode[]):
 
 /** @throws AdminError if the replica could not load the primary's data */
 export function replicate(replica: LiveNode, primary: LiveNode): Step {
+  if (isSingleShard(primary)) requireSupport([replica]);
   if (!mayFollow(replica, primary)) {
     const [follower, leader] = [replica, primary].map((one) => `${one.name} (${kindOf(one).name})`);
     refuse(`${follower} cannot be a replica of ${leader}, whose data it cannot read`);
