@@ -59,6 +59,7 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderO
       copies: [...BASE, 'cluster', 'persistence', 'replication'],
       durable: [...BASE, 'cluster', 'persistence', 'replication', 'migration'],
       'single-shard': [...BASE, 'cluster', 'replication', 'migration'],
+      sentinel: [...BASE, 'clients', 'cluster', 'replication'],
       automation: [...BASE, 'cluster', 'replication', 'durable'],
     },
   ],

@@ -19,6 +19,8 @@ import { sumOver } from './runtime/database-sums.ts';
 import { newRandom } from './runtime/random.ts';
 import { StartError } from './runtime/start-error.ts';
 import { firstPort } from './security/node-ports.ts';
+import type { SentinelParts } from './sentinel/parts.ts';
+import { Sentinel } from './sentinel/sentinel.ts';
 import type { ServerOptions, ServerParts } from './server-parts.ts';
 import { growDatabases } from './single-shard/settings.ts';
 import { SingleShard, type SingleShardParts } from './single-shard/single-shard.ts';
@@ -36,7 +38,12 @@ interface ClusterSurroundings {
 
 /** The one place where features of the cluster plug in. @throws StartError */
 function addFeatures(
-  parts: AutomationParts & CopyGuardParts & DurableParts & DefinitionSyncParts & SingleShardParts,
+  parts: AutomationParts &
+    CopyGuardParts &
+    DurableParts &
+    DefinitionSyncParts &
+    SingleShardParts &
+    SentinelParts,
 ): void {
   const { cluster } = parts;
   const singleShard = cluster.features.add(new SingleShard(parts));
@@ -52,6 +59,7 @@ function addFeatures(
   definitions.open();
   const automation = cluster.features.add(new Automation(parts));
   if (automation.isOn) cluster.automation = automation;
+  cluster.sentinel = cluster.features.add(new Sentinel(parts)).dataClients;
 }
 
 /** From the call of `opened` on, the caller has to close the node. @throws StartError */

@@ -36,6 +36,7 @@ import { StartError, unsavedTable } from './runtime/start-error.ts';
 import { Turn } from './runtime/turn.ts';
 import { LinkSecurity } from './security/link-security.ts';
 import { repeatedPort } from './security/node-ports.ts';
+import { checkSentinelSettings } from './sentinel/settings.ts';
 import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
 import { Shutdown } from './shutdown.ts';
 import { checkSingleShardSettings } from './single-shard/settings.ts';
@@ -222,7 +223,9 @@ export class Server implements ServerParts {
       replicas: this.replication,
       barrier: this.#barrier,
       security: this.security,
-      clusterConnections: () => this.#cluster?.connectionCount ?? null,
+      clusterConnections: () =>
+        this.#cluster &&
+        this.#cluster.connectionCount + (this.#cluster.sentinel?.listener.clientCount ?? 0),
       memoryBudgetBytes: host.process.memoryBudgetBytes,
     });
   }
@@ -294,6 +297,7 @@ export class Server implements ServerParts {
       checkSyncSettings(this.config, this.security);
       checkJoinSettings(this.config);
       checkSingleShardSettings(this.config);
+      checkSentinelSettings(this.config);
       if (isCluster) this.#startCluster();
       this.#listen();
       loading?.();
@@ -354,6 +358,7 @@ export class Server implements ServerParts {
     const { security, clients, busPort } = this;
     const bus = this.#cluster?.bus;
     const services = security.clientServices(clients);
+    if (this.#cluster?.sentinel) services.push(this.#cluster.sentinel.listener.service);
     return bus === undefined ? services : [...services, security.busService(busPort, bus)];
   }
 

@@ -37,7 +37,8 @@ export class NodeNetwork implements HostNetwork {
     this.#acceptors = { clients: this.#newAcceptor('clients'), bus: this.#newAcceptor('bus') };
     this.threads = new IoThreads({
       ...{ config, log },
-      clientService: () => this.#services.find(({ kind }) => kind === 'clients'),
+      clientService: (port) =>
+        this.#services.find((one) => one.kind === 'clients' && one.port === (port ?? one.port)),
     });
     this.listeners = new Listeners(config, log, (place) =>
       listenForSockets(place, (socket) => this.#accept(socket, place.port)),

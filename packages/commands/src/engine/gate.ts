@@ -46,6 +46,7 @@ const IN_TRANSIT = 'ERR Script attempted to access a key that is being moved to 
 /** Commands without keys that change no data, and lack the flag `readonly`. The proxy puts INFO around some scripts. */
 const HARMLESS: ReadonlySet<string> = new Set(['ping', 'echo', 'time', 'info', 'select']);
 
+const SERVE: Route = { kind: 'serve' };
 const CHANGES = CommandFlag.write | CommandFlag.mayReplicate;
 
 export class Gate {
@@ -106,7 +107,7 @@ export class Gate {
     this.#hasKeys = hasKeys;
     if (!hasKeys) return null;
     const slot = request.crossSlot ? -1 : request.slot;
-    const route = this.#routeOf(cluster, request);
+    const route = this.#routeOf(cluster, session, request);
     // A paused script may have deleted the key, and create it again.
     if (route.kind === 'ask' && server.availability.isBusy) return busyText(server);
     if (route.kind === 'ask') this.#awaitAbsence(session);
@@ -116,9 +117,16 @@ export class Gate {
   }
 
   /** A single shard has all slots, so the first key stands for the others. */
-  #routeOf(cluster: ClusterPort, request: CommandRoute): Route {
+  #routeOf(cluster: ClusterPort, session: Session, request: CommandRoute): Route {
     if (request.crossSlot && cluster.singleShard?.isOn) request.crossSlot = false;
-    return cluster.route(request);
+    return this.#skipsRouting(cluster, session) ? SERVE : cluster.route(request);
+  }
+
+  /** A client of a Sentinel is answered as by a standalone replica: state-checks.ts refuses its writes, and everything during a load. */
+  #skipsRouting({ sentinel }: ClusterPort, session: Session): boolean {
+    if (!sentinel?.treatsAsStandalone(session)) return false;
+    const { isReplica, isLoading } = this.#server.availability;
+    return isReplica || isLoading;
   }
 
   /**
@@ -198,7 +206,7 @@ export class Gate {
         !(end - start === key.length && sameBytes(key, 0, bytes, start, end)) &&
         table.pairOf(session, table.names.find(database, bytes, start, end)) !== NONE,
     };
-    const route = this.#routeOf(cluster, request);
+    const route = this.#routeOf(cluster, session, request);
     if (route.kind === 'ask') this.#awaitAbsence(session);
     return route.kind === 'serve' ? null : redirectionText(route, cluster, session);
   }
@@ -209,7 +217,7 @@ export class Gate {
     if (cluster === null) return null;
     const request = this.#route.prepareWait(wait, session, this.#server.nowMs);
     request.asking = hasAsked(cluster, wait);
-    const route = this.#routeOf(cluster, request);
+    const route = this.#routeOf(cluster, session, request);
     // While a slot migrates its missing keys are asked for elsewhere, but a client that waits here is still served.
     const isServed = route.kind === 'serve' || route.kind === 'ask' || route.kind === 'tryAgain';
     return isServed ? null : redirectionText(route, cluster, session);
@@ -320,6 +328,7 @@ export class Gate {
     const { cluster } = this.#server.ports;
     const { slot } = this.unit;
     if (cluster === null || slot < 0) return READ_ONLY_REPLICA;
+    if (this.#skipsRouting(cluster, session)) return READ_ONLY_REPLICA;
     const route = cluster.route(this.#route.prepareWrite(slot));
     if (route.kind !== 'moved') return READ_ONLY_REPLICA;
     return this.#withdraw(
@@ -369,6 +378,7 @@ export class Gate {
     request.settledKeys = unit.settledKeys;
     // The command is one of several, so that an importing node does not take a missing key for a new one.
     request.keyCount++;
+    if (this.#skipsRouting(cluster, session)) return null;
     const route = cluster.route(request);
     switch (route.kind) {
       case 'serve':

@@ -124,6 +124,16 @@ export class Processor {
     return this.#server.access.mayReadStatistics(name, password);
   }
 
+  /** The version that HELLO and INFO name. @internal */
+  get announcedVersion(): string {
+    return this.#server.settings.announcedVersion;
+  }
+
+  /** The logins of a port that has commands of its own. @internal */
+  get logins(): Pick<ServerState['access'], 'logIn' | 'mayRun' | 'defaultHasPassword'> {
+    return this.#server.access;
+  }
+
   /** A client is gone, and with it all that was kept for it. */
   disconnect(session: Session): void {
     this.#server.replication?.replicaLeft(session);
@@ -284,6 +294,10 @@ export class Processor {
   #reject(session: Session, command: Command | null, args: Arguments, refusal: string): void {
     if (command !== null) this.stats.rejected[command.id]++;
     if (refusal.startsWith('CLUSTERDOWN')) this.#server.ports.cluster?.cutOff?.noteRefusal();
+    if (this.#server.ports.cluster?.sentinel?.drops(session, refusal)) {
+      this.#server.drop(session);
+      return;
+    }
     if (command === null || (command.flags & CommandFlag.exec) === 0) {
       session.transaction?.discardQueue();
       this.#server.clientBudget.count(session);

@@ -8,7 +8,7 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { clientAddress, clientPort, preferredEndpoint, type ViewOptions } from '@slotmesh/topology';
-import { CROSS_SLOT, TRY_AGAIN } from '../data/errors.ts';
+import { CROSS_SLOT, READ_ONLY_REPLICA, TRY_AGAIN } from '../data/errors.ts';
 import type { KeysInTransit } from '../migration/keys-in-transit.ts';
 import type { NameSet } from '../names/name-table.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
@@ -248,6 +248,7 @@ export function redirectionText(
   switch (route.kind) {
     case 'moved':
     case 'ask': {
+      if (cluster.sentinel?.treatsAsStandalone(session)) return READ_ONLY_REPLICA;
       const options = endpointOptions(cluster, session);
       const host = preferredEndpoint(cluster.topology, route.node, options);
       const port = clientPort(clientAddress(cluster.topology, route.node, options), options);

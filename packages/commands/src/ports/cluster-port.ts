@@ -60,6 +60,15 @@ export interface CutOffPort {
   turnsAway(session: Session): boolean;
 }
 
+/** What commands ask a node that has a Sentinel port. */
+export interface SentinelPort {
+  readonly port: number;
+  /** Whether this client may have come through a Sentinel, and so must not get MOVED. */
+  treatsAsStandalone(session: Session): boolean;
+  /** A command is about to get this error. True: its client has to be disconnected instead. */
+  drops(session: Session, refusal: string): boolean;
+}
+
 /** What commands need of the cluster. */
 export interface ClusterPort {
   readonly topology: Topology;
@@ -93,6 +102,8 @@ export interface ClusterPort {
   readonly automation?: AutomationPort | null;
   /** Null or missing: no command of a client crosses slots. @internal */
   readonly singleShard?: SingleShardPort | null;
+  /** Null or missing: every client is redirected. @internal */
+  readonly sentinel?: SentinelPort | null;
   /** This node's own replication offset. */
   readonly replicationOffset: number;
   /** The failure reports about a node that have not expired. */

@@ -143,11 +143,17 @@ export class Access {
 
   /** Whether this login may run INFO. A wrong one counts as the default user, if that needs no login. */
   mayReadStatistics(name: string, password: string): boolean {
+    return this.mayRun(name, password, ['INFO']);
+  }
+
+  /** The same for any command. */
+  mayRun(name: string, password: string, [first, ...rest]: readonly string[]): boolean {
     const user =
       this.#authenticate(name, password) ?? (this.requiresLogin ? null : this.users.default);
-    const args = new CommandBuffer().begin('INFO');
-    const info = this.#server.names.forStreams.resolve(args);
-    return user !== null && info !== null && user.check(info, args, 0) === null;
+    const args = new CommandBuffer().begin(first);
+    for (const word of rest) args.word(word);
+    const command = this.#server.names.forStreams.resolve(args);
+    return user !== null && command !== null && user.check(command, args, 0) === null;
   }
 
   // ---- checks ----------------------------------------------------------------------------------------------------

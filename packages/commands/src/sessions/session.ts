@@ -130,6 +130,8 @@ export class Session {
   readonly = false;
   /** CLIENT CAPA REDIRECT: a replica outside of a cluster sends this client to its primary. */
   followsRedirects = false;
+  /** It has sent a command that only clients of a cluster send. @internal */
+  knowsCluster = false;
   /** CLIENT IMPORT-SOURCE: in `import-mode` this client sees expired keys, and decides when they are deleted. */
   isImportSource = false;
   /** Commands that have finished, with those of transactions and scripts. */

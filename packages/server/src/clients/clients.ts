@@ -267,6 +267,11 @@ export class Clients implements ClientOwner {
     return Math.min(config.number('maxclients'), affordable) - this.#clients.size - others;
   }
 
+  /** Whether `maxclients` allows one more connection. @internal */
+  get hasRoom(): boolean {
+    return this.#room > 0;
+  }
+
   /** A connection in its TLS handshake takes a descriptor too. */
   readonly handshakesMax = (): number => Math.max(HANDSHAKES_MIN, this.#room);
 

@@ -46,7 +46,7 @@ import { clusterOptions } from './cluster-options.ts';
 import type { CopiesPort } from './copies-port.ts';
 import { Departure } from './departure.ts';
 import { EventFeed } from './event-feed.ts';
-import type { DurableWrites, SelfManagement } from './feature-ports.ts';
+import type { DurableWrites, SelfManagement, SentinelService } from './feature-ports.ts';
 import { Features, MODULE_ID } from './features.ts';
 import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
@@ -106,6 +106,8 @@ export class ClusterNode implements ClusterPort, Stage {
   automation: SelfManagement | null = null;
   /** @internal */
   singleShard: SingleShardPort | null = null;
+  /** @internal */
+  sentinel: SentinelService | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;

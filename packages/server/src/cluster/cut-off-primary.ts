@@ -27,7 +27,7 @@ const SWEEP_MS = 1000;
 /** redis-py removes the code, and then asks the next node only if it finds that word in the rest. */
 const ASK_ANOTHER =
   'CLUSTERDOWN This node is cut off, and answers commands with CLUSTERDOWN. Ask another node';
-const REDIS_PY = /^(redis|valkey)-py/;
+export const REDIS_PY: RegExp = /^(redis|valkey)-py/;
 /** Earlier versions ask only after MOVED. Without a connection they would hang instead of reporting the error. */
 const NODE_REDIS_VERSION_MIN = 6;
 

@@ -2,10 +2,11 @@
 
 import type { ClusterInput } from '@slotmesh/cluster-core';
 import type { DurablePort, ShutdownRequest } from '@slotmesh/commands';
-import type { AutomationPort } from '@slotmesh/commands/internal';
+import type { AutomationPort, SentinelPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Durability } from '@slotmesh/durability';
 import type { SlotCommit } from '@slotmesh/migration';
+import type { Service } from '../runtime/host.ts';
 
 /** What commands, elections, migrations and hosts ask durable writes. */
 export interface DurableWrites extends DurablePort {
@@ -28,4 +29,9 @@ export interface SelfManagement extends AutomationPort {
   declines(input: ClusterInput): boolean;
   /** To be called when a shutdown has handed over what it can. Returns the request with which it continues. */
   protectLastCopy(request: ShutdownRequest): ShutdownRequest;
+}
+
+/** What commands, the listeners and `maxclients` ask a node with a Sentinel port. */
+export interface SentinelService extends SentinelPort {
+  readonly listener: { readonly service: Service; readonly clientCount: number };
 }

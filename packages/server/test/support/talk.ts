@@ -11,8 +11,8 @@ export class Talk {
   readonly #connection: Connection;
   readonly #received: unknown[] = [];
 
-  constructor(cluster: MemoryCluster, node: number) {
-    const { address: host, port } = cluster.nodes[node];
+  constructor(cluster: MemoryCluster, node: number, port: number = cluster.nodes[node].port) {
+    const host = cluster.nodes[node].address;
     const decoder = new ReplyDecoder();
     this.#cluster = cluster;
     this.#connection = cluster.open(

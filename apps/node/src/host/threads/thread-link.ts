@@ -15,8 +15,8 @@ import { type ConnectionThread, ThreadConnection } from './thread-connection.ts'
 const YOUNG_GENERATION_MB = 6;
 
 export interface ThreadLinkParts extends Pick<ThreadStart, 'fences' | 'index'> {
-  /** Any open service for clients: they differ only in their port and its security. */
-  readonly clientService: () => Service | undefined;
+  /** The open service for clients on this port, or on any. */
+  readonly clientService: (port?: number) => Service | undefined;
   readonly fence: (link: ThreadLink) => void;
   /** The thread has ended, or could not be started. Its connections are closed after this call. */
   readonly ended: (link: ThreadLink, error: unknown) => void;
@@ -118,7 +118,7 @@ export class ThreadLink implements ChannelReceiver<FromThread>, ConnectionThread
 
   #accept(id: number, facts: ConnectionFacts): void {
     const connection = new ThreadConnection(this, id, facts);
-    const service = this.#parts.clientService();
+    const service = this.#parts.clientService(facts.localPort);
     if (service === undefined) {
       connection.destroy();
       return;

@@ -43,6 +43,7 @@ export function inCluster(handler: ClusterHandler): CommandHandler {
       return;
     }
     const { session } = context;
+    session.knowsCluster = true;
     // A node that is killed must not come back and show an older table than this reply shows.
     if (session.awaitsSave === 'nothing') session.awaitsSave = 'shown';
     handler(cluster, context, args, reply);

@@ -23,6 +23,7 @@ export function askingCommand(context: CommandContext, _args: Arguments, reply: 
     return;
   }
   context.session.asking = true;
+  context.session.knowsCluster = true;
   reply.simple('OK');
 }
 
@@ -45,6 +46,7 @@ export function readwriteCommand(
 /** Outside of a cluster it matters to clients that follow a REDIRECT. */
 function setReadonly(context: CommandContext, reply: ReplyWriter, on: boolean): void {
   context.session.readonly = on;
+  context.session.knowsCluster = true;
   reply.simple('OK');
 }
 

@@ -56,6 +56,7 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
     ['redis_build_id', '0000000000000000'],
     ['redis_mode', cluster === null ? 'standalone' : 'cluster'],
     ['server_mode', cluster === null ? 'standalone' : 'cluster'],
+    ...(cluster?.sentinel ? [['slotmesh_sentinel_port', cluster.sentinel.port] as const] : []),
     ['os', facts.operatingSystem],
     ['arch_bits', facts.architectureBits],
     ['monotonic_clock', facts.monotonicClock],

@@ -43,6 +43,12 @@ function machineName(value: string): string | null {
   return `The name of a machine must have at most ${HOSTNAME_MAX} letters, digits, dots, colons, hyphens or underscores`;
 }
 
+/** Events have it between blanks, and INFO between commas. */
+function sentinelName(value: string): string | null {
+  if (value.length <= HOSTNAME_MAX && /^[\w.:-]+$/.test(value)) return null;
+  return `The name must have 1 to ${HOSTNAME_MAX} letters, digits, dots, colons, hyphens or underscores`;
+}
+
 function joinList(value: string): string | null {
   const entries = parseJoinList(value);
   return typeof entries === 'string' ? entries : null;
@@ -105,6 +111,10 @@ export const CLUSTER_DIRECTIVES = [
   directive('slotmesh-replicas', integer(0, 0, REPLICAS_MAX), { fixed, used }),
   directive('slotmesh-durable', bool('no'), { fixed, used }),
   directive('slotmesh-single-shard', bool('no'), { fixed, used }),
+  directive('slotmesh-sentinel-port', integer(0, 0, PORT_MAX), { fixed, used }),
+  directive('slotmesh-sentinel-announce-port', integer(0, 0, PORT_MAX), { used }),
+  directive('slotmesh-sentinel-name', textOrEmpty('mymaster', sentinelName), { fixed, used }),
+  directive('slotmesh-sentinel-tls', bool('no'), { fixed, used }),
   directive('slotmesh-join-patience', integer(300, 1, INT_MAX), { used }),
 ];
 

@@ -290,6 +290,14 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     'slotmesh-join-patience':
       'Seconds until a spare node replaces an absent one. Primaries and copies are spread after a tenth of this without a change.',
   },
+  'Sentinel clients': {
+    'slotmesh-sentinel-port':
+      'The port on which a node of a single shard [answers as a Sentinel](sentinel.md). 0 means none.',
+    'slotmesh-sentinel-announce-port':
+      'The Sentinel port that the other nodes name to clients. 0 means the real one.',
+    'slotmesh-sentinel-name': 'The name under which those clients ask for the primary.',
+    'slotmesh-sentinel-tls': 'The Sentinel port uses TLS, and names the TLS ports of the nodes.',
+  },
   Monitoring: {
     'slotmesh-http-port':
       'The port for [`/metrics` and `/ready`](monitoring.md#the-http-port). 0 opens none.',
