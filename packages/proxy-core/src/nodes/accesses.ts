@@ -25,6 +25,7 @@ export class Accesses {
   readonly #host: LinkHost;
   readonly #settings: ProxyCoreSettings;
   #ownLogin: Login;
+  #asksForMoved = false;
   readonly #byKey: Map<string, { key: AccessKey; access: NodeAccess; usedMs: number }> = new Map();
 
   constructor(host: LinkHost, settings: ProxyCoreSettings) {
@@ -65,6 +66,12 @@ export class Accesses {
     for (const { key, access } of this.#byKey.values()) access.greeting = this.#greetingOf(key);
   }
 
+  /** The nodes have a Sentinel port. Connections that are opened from now on say that they follow MOVED. */
+  askForMoved(): void {
+    this.#asksForMoved = true;
+    for (const { key, access } of this.#byKey.values()) access.greeting = this.#greetingOf(key);
+  }
+
   /** Call this regularly. Without it, every password that a `nopass` user has ever sent would keep its connections. */
   closeUnused(nowMs: number): void {
     const limitMs = UNUSED_MS_MAX + this.#settings.retrySeconds * 1000;
@@ -79,7 +86,13 @@ export class Accesses {
   #greetingOf(key: AccessKey): Greeting {
     const { protocol, login, database } = key;
     const readsReplicas = this.#settings.reads !== 'primary';
-    const greeting = greetingFor(protocol, login ?? this.#ownLogin, database, readsReplicas);
+    const greeting = greetingFor(
+      protocol,
+      login ?? this.#ownLogin,
+      database,
+      readsReplicas,
+      this.#asksForMoved,
+    );
     if (isOwn(key)) return greeting;
     return { ...greeting, onRefused: () => login && this.onLoginRefused(login) };
   }

@@ -336,6 +336,7 @@ export class Cluster implements LinkHost {
       );
       if (commands instanceof ReplyError) throw new AskError(commands.message);
       this.commands.learn(commands, [info, hello]);
+      if (/^slotmesh_sentinel_port:/m.test(String(info))) this.accesses.askForMoved();
       this.redisVersion = /^redis_version:(\S+)/m.exec(String(info))?.[1] ?? VERSION_ASSUMED;
     } catch (error) {
       if (!(error instanceof AskError)) throw error;

@@ -31,9 +31,12 @@ export function greetingFor(
   { user, password }: Login,
   database: number,
   readsReplicas: boolean,
+  asksForMoved = false,
 ): Greeting {
   const commands = loginCommands({ user, password, protocol, database });
   if (readsReplicas) commands.push(['READONLY']);
+  // A node with a Sentinel port redirects a connection with such a name. HELLO needs no permission.
+  if (asksForMoved) commands.push(['HELLO', String(protocol), 'SETNAME', 'slotmesh-cluster-proxy']);
   return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas };
 }
 
