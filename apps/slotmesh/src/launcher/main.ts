@@ -106,6 +106,9 @@ class Launcher {
   async #prepare(directory: DataDirectory): Promise<ClusterShape> {
     const shape = this.#shape(directory);
     checkNodes(shape.port, nodeCount(shape), shape.durable);
+    if (this.#options.sentinelPort !== undefined && !shape.singleShard) {
+      throw new UsageError('--sentinel-port needs --single-shard');
+    }
     await this.#checkPorts(portsOf(shape));
     directory.write(shape);
     return shape;
@@ -119,7 +122,8 @@ class Launcher {
     const ports = portsOf(shape);
     process.stdout.write(`Starting ${ports.length} nodes in ${this.#shown(directory.path)}...\n`);
     const program = programOf('@slotmesh/node');
-    const args = ports.map((port) => [
+    const args = ports.map((port, i) => [
+      ...sentinelArguments(this.#options, shape, i),
       ...protection.nodeArguments(port),
       ...this.#binding.nodeArguments,
       ...nodeArguments(shape, directory.makeFolder(port), this.#options.modules),
@@ -207,6 +211,12 @@ class Launcher {
       [port, ''],
       [port + BUS_PORT_OFFSET, ` (cluster bus of the node on port ${port})`],
     ]);
+    for (const port of sentinelPorts(this.#options, ports.length)) {
+      if (uses.some(([used]) => used === port)) {
+        throw new UsageError(`the Sentinel port ${port} is a port of the nodes`);
+      }
+      uses.push([port, ' (Sentinel)']);
+    }
     if (proxyPort && uses.some(([port]) => port === proxyPort)) {
       throw new UsageError(`--proxy-port ${proxyPort} is a port of the nodes`);
     }
@@ -311,6 +321,13 @@ class Launcher {
         'every client, also those that know nothing of clusters',
       ]);
     }
+    const sentinels = sentinelPorts(this.#options, formed.length);
+    if (sentinels.length > 0) {
+      connect.push([
+        `redis-cli -p ${sentinels[0]}${flags}`,
+        `Sentinel clients: the name mymaster, at the ports ${sentinels.join(', ')}`,
+      ]);
+    }
     const ownClient = `${ownCommand(this.#from)} cli -p ${proxyPort ?? formed[0].port}${flags}`;
     process.stdout.write(
       `${formatRows([['port', 'process', 'serves', 'node id'], ...rows])}\n` +
@@ -328,6 +345,23 @@ function complain(message: string): void {
 
 function portsOf(shape: ClusterShape): number[] {
   return Array.from({ length: nodeCount(shape) }, (_, i) => shape.port + i);
+}
+
+function sentinelPorts({ sentinelPort }: LauncherOptions, count: number): number[] {
+  return sentinelPort === undefined
+    ? []
+    : Array.from({ length: count }, (_, i) => sentinelPort + i);
+}
+
+function sentinelArguments(options: LauncherOptions, shape: ClusterShape, node: number): string[] {
+  const port = sentinelPorts(options, nodeCount(shape)).at(node);
+  if (port === undefined) return [];
+  return [
+    '--slotmesh-sentinel-port',
+    String(port),
+    '--slotmesh-sentinel-tls',
+    shape.tls ? 'yes' : 'no',
+  ];
 }
 
 function nodeArguments(

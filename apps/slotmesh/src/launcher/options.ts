@@ -26,6 +26,8 @@ export interface LauncherOptions {
   readonly secret: boolean;
   readonly durable: boolean;
   readonly singleShard: boolean;
+  /** Sentinel port of the first node, the others follow; missing = none. */
+  readonly sentinelPort?: number;
   /** null = not given: as the cluster in the directory has it, or 1. */
   readonly databases: number | null;
   /** The files of extensions, absolute. */
@@ -57,6 +59,7 @@ const WITH_VALUE = [
   '--bind',
   '--proxy-port',
   '--dashboard-port',
+  '--sentinel-port',
   '--databases',
   '--dir',
   '--loadmodule',
@@ -92,6 +95,7 @@ Example:
   --durable           no failover or crash loses an acknowledged write; every write is synced.
                       With it, --primaries 1 --replicas 2 and two primaries fail over too
   --single-shard      one primary and ${SINGLE_SHARD_REPLICAS} replicas; commands may cross slots, and there are 16 databases
+  --sentinel-port N   with --single-shard: the nodes answer as Sentinels, on N and the ports after it
   --databases N       numbered databases (1)
   --loadmodule FILE   an extension for all nodes; may be repeated, and is needed at each start
   --dir PATH          where the nodes keep their files (.slotmesh)
@@ -142,7 +146,14 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
   if (singleShard && (primaries ?? 1) > 1) {
     throw new UsageError(`--single-shard contradicts --primaries ${primaries}`);
   }
+  const sentinelPort = whole(
+    '--sentinel-port',
+    values.get('--sentinel-port'),
+    1,
+    PORT_MAX - NODES_MAX,
+  );
   return {
+    ...(sentinelPort !== null && { sentinelPort }),
     tls: flags.has('--tls'),
     secret: flags.has('--secret'),
     durable: flags.has('--durable'),

@@ -2,6 +2,7 @@
 
 import { afterEach, expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { endAll, Program } from '../support/program.ts';
@@ -33,3 +34,18 @@ it('refuses --durable with too few nodes', async () => {
   const { stderr } = await start('cluster --dir few --primaries 1 --durable').ended;
   expect(stderr).toContain('--durable needs 3 nodes');
 });
+
+it('with --sentinel-port names the primary of a single shard on each port', async () => {
+  const ports = await freePorts(6);
+  const line = `cluster --dir sentinel --port ${ports[0]} --sentinel-port ${ports[3]} --proxy-port no --dashboard-port no`;
+  expect((await start(line).ended).stderr).toContain('--sentinel-port needs --single-shard');
+  const launcher = start(`${line} --single-shard`);
+  await launcher.printed(`at the ports ${ports.slice(3).join(', ')}`);
+  for (const port of ports.slice(3)) {
+    const who = () => ask(port, 'SENTINEL', 'get-master-addr-by-name', 'mymaster');
+    await eventually('it names the primary', async () =>
+      expect(await who()).toBe(`127.0.0.1,${ports[0]}`),
+    );
+  }
+  await launcher.end();
+}, 300_000);
