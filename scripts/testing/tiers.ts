@@ -41,6 +41,7 @@ const LONG = [
   'apps/node/test/{fuzz,scenes}/*.test.ts',
   // Whole clusters through minutes of virtual time
   'packages/server/test/migration/{cuts-and-pauses,databases,ends}.test.ts',
+  'packages/server/test/sentinel/discovery.test.ts',
   'packages/server/test/durable/{keeper-spread,lasting-faults,leaders}.test.ts',
   'packages/migration/test/admin/{advice,backup,durable,guards,membership,recover}.test.ts',
   'packages/migration/test/automation/*.test.ts',
@@ -70,6 +71,7 @@ const LONG = [
   'apps/slotmesh/test/deploy/chart.test.ts',
   'apps/proxy/test/{all-nodes,program,real-nodes,workers}.test.ts',
   'apps/proxy/test/applications/*.test.ts',
+  'apps/proxy/test/sentinel/replies.test.ts',
   'apps/node/test/host/{descriptors,io-threads}.test.ts',
   'apps/dashboard/test/peers.test.ts',
   'apps/slotmesh/test/{cli,dashboard}.test.ts',
@@ -87,6 +89,7 @@ const FAILOVER = [
   'packages/member/test/examples.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',
   'apps/proxy/test/advice/advice.test.ts',
+  'apps/proxy/test/sentinel/failover.test.ts',
 ];
 
 /** Quick tests that a platform cannot run. The long tier needs Linux. */

@@ -18,6 +18,8 @@ export interface ReplicaClusterOptions {
   readonly nodeTimeoutMs?: number;
   /** Further directives for every node, as on the command line. */
   readonly args?: readonly string[];
+  /** Directives for single nodes, by their number. */
+  readonly ownArgs?: readonly (readonly string[])[];
   /** Nodes reach each other through a network that can be cut; see `network`. */
   readonly cuttable?: boolean;
   /** With durable writes. A replica then counts as in sync when it is a member. */
@@ -76,7 +78,7 @@ export class ReplicaCluster {
   static async start(options: ReplicaClusterOptions): Promise<ReplicaCluster> {
     const cluster = new ReplicaCluster(options);
     try {
-      await cluster.#form(options.primaries ?? 3);
+      await cluster.#form(options.primaries ?? 3, options.ownArgs ?? []);
       if (options.durable) await cluster.#makeDurable();
     } catch (error) {
       await cluster.dispose();
@@ -237,11 +239,13 @@ export class ReplicaCluster {
     await this.untilSettled();
   }
 
-  async #form(primaries: number): Promise<void> {
+  async #form(primaries: number, ownArgs: readonly (readonly string[])[]): Promise<void> {
     const count = primaries * (1 + this.replicasPerPrimary);
     const seats: (Seat | null)[] = [];
     for (let i = 0; i < count; i++) seats.push((await this.network?.addSeat()) ?? null);
-    const started = await Promise.allSettled(seats.map((seat) => this.#startMember(seat)));
+    const started = await Promise.allSettled(
+      seats.map((seat, i) => this.#startMember(seat, ownArgs[i] ?? [])),
+    );
     for (const one of started) if (one.status === 'rejected') throw one.reason;
     const members = started.map((one) => (one as PromiseFulfilledResult<Member>).value);
     this.members.push(...members);
@@ -268,8 +272,12 @@ export class ReplicaCluster {
     await this.untilSettled({ atRest: true });
   }
 
-  async #startMember(seat: Seat | null): Promise<Member> {
-    const server = await ServerProcess.start(this.kind, [...this.#args, ...announcements(seat)]);
+  async #startMember(seat: Seat | null, own: readonly string[]): Promise<Member> {
+    const server = await ServerProcess.start(this.kind, [
+      ...this.#args,
+      ...own,
+      ...announcements(seat),
+    ]);
     this.#servers.push(server);
     const { port } = server;
     if (seat !== null) this.network?.connect(seat, { port, busPort: port + BUS_PORT_OFFSET });

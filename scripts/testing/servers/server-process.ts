@@ -189,7 +189,7 @@ export class ServerProcess {
     const giveUpAt = performance.now() + START_TIMEOUT_MS;
     while (child.exitCode === null && child.signalCode === null && performance.now() < giveUpAt) {
       // The answer alone proves nothing: it may come from a stranger that took the port first.
-      if (this.#log.includes('Ready to accept connections')) {
+      if (/Ready to accept connections|Sentinel ID is/.test(this.#log)) {
         const answer = await this.call('PING').catch(() => null);
         if (answer === 'PONG') return;
       }

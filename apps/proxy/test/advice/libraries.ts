@@ -9,12 +9,12 @@ import { RespConnection } from '../../../../scripts/testing/clients/resp-connect
 import { REDIS_PY } from '../../../../scripts/testing/redis-py.ts';
 import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 
-export type Way = 'direct' | 'proxy';
+export type Way = 'direct' | 'proxy' | 'sentinel';
 
 /** Where a client connects, and what it writes to. */
 export interface Target {
   readonly way: Way;
-  /** All nodes, or the proxy. */
+  /** All nodes, the proxy, or all Sentinels. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
   /** Unique to the client. */
   readonly name: string;
@@ -60,7 +60,7 @@ async function read(node: ServerProcess, script: string, key: string): Promise<s
   }
 }
 
-function listSession(
+export function listSession(
   target: Target,
   push: (key: string, value: string) => Promise<unknown>,
   close: () => unknown,
@@ -113,15 +113,20 @@ const NODE_REDIS: Library = {
   },
 };
 
-const REDIS_PY_LIBRARY: Library = {
-  name: 'redis-py',
+/** `program` is like push_lines.py. `way` is its first argument, by default that of the target. */
+export const redisPy = (name: string, program: URL, way?: string): Library => ({
+  name,
   isSequential: true,
   async open(target) {
-    const script = fileURLToPath(new URL('push_lines.py', import.meta.url));
+    const script = fileURLToPath(program);
     const ports = target.addresses.map(({ port }) => String(port));
-    const child = spawn(REDIS_PY.command, ['-B', script, target.way, keyOf(target), ...ports], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-    });
+    const child = spawn(
+      REDIS_PY.command,
+      ['-B', script, way ?? target.way, keyOf(target), ...ports],
+      {
+        stdio: ['pipe', 'pipe', 'inherit'],
+      },
+    );
     await once(child, 'spawn');
     child.stdin.on('error', ignore);
     const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
@@ -132,7 +137,9 @@ const REDIS_PY_LIBRARY: Library = {
     };
     return listSession(target, push, () => child.kill('SIGKILL'));
   },
-};
+});
+
+const REDIS_PY_LIBRARY = redisPy('redis-py', new URL('push_lines.py', import.meta.url));
 
 /** Jobs are numbered from 1, and the completed ones are kept. */
 const JOB_NAMES = `

@@ -54,6 +54,8 @@ export class Writer {
   /** Resolves with the time in milliseconds until a write is served that begins after this call. */
   async untilServed(): Promise<number> {
     const [first, startMs] = [this.#sentCount, performance.now()];
+    // A long run would spend its time searching.
+    this.#servedMs.clear();
     const find = () => [...this.#servedMs].find(([number]) => number >= first);
     await until(`${this.name} is served`, () => find() !== undefined, {
       timeoutMs: SERVED_TIMEOUT_MS,
