@@ -82,6 +82,7 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderO
       'users',
       'pubsub',
       'cross-slot',
+      'single-shard',
       'commands',
       'transactions',
       'clients',

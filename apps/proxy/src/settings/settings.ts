@@ -177,9 +177,12 @@ const rows: readonly Row<ProxySettings>[] = [
   },
   {
     name: 'prefix-databases',
-    value: 'yes|no',
-    help: "with --cross-slot, no: SELECT chooses the nodes' own databases (yes)",
-    read: (text, name) => ({ prefixDatabases: oneOf(name, text, ['yes', 'no']) === 'yes' }),
+    value: 'yes|no|always',
+    help: "with --cross-slot, no: use the nodes' own databases; always: not even in a single shard (yes)",
+    read(text, name) {
+      const word = oneOf(name, text, ['yes', 'no', 'always']);
+      return { prefixDatabases: word === 'always' ? word : word === 'yes' };
+    },
   },
   {
     name: 'retry-seconds',

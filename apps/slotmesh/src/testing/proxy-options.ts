@@ -35,7 +35,10 @@ const DEMANDS: ReadonlyMap<string, Demand> = new Map(
     availabilityZone: TEXT,
     splitWrites: SWITCH,
     crossSlot: SWITCH,
-    prefixDatabases: SWITCH,
+    prefixDatabases: [
+      "true, false or 'always'",
+      (value) => value === 'always' || typeof value === 'boolean',
+    ],
     retrySeconds: TIME,
     nodeTimeoutSeconds: [
       'a number above 0',

@@ -2,6 +2,8 @@
 export interface SingleShardPort {
   /** Whether commands may cross slots now. No slot may move then. */
   readonly isOn: boolean;
+  /** Whether the node has the databases of the mode: from the moment that the mode is wanted, and also after its end. */
+  readonly hasDatabases: boolean;
   /** CLUSTER SINGLE-SHARD. Returns why it is refused, or null. */
   order(isOn: boolean): string | null;
 }

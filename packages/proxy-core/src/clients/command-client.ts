@@ -14,6 +14,10 @@ import type { TransactionClient } from './transactions.ts';
 export interface CommandClient extends Client, TransactionClient, Subscriber {
   readonly proxy: SessionHost;
   readonly window: RequestWindow;
+  /** How many pieces of input have arrived. */
+  readonly inputCount: number;
+  /** Takes the proxy's present mode. Call it only while no command is unanswered. */
+  adoptMode(): void;
   lastCommand: string;
   readonly identity: Identity;
   /** Set this while a command is being executed for which all later ones wait. */

@@ -3,7 +3,7 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
-import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
+import { ASK_SERVER, crossSlotError, NO_KEYS, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
 import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
 import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';
 import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
@@ -21,11 +21,12 @@ import { problemOfSource } from '../protocol/whole-keyspace.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
 import { withOptionHint } from '../settings/option-hint.ts';
-import { emulatesDatabases } from '../settings/settings.ts';
+import { ONLY_SLOT } from '../single-shard/mode.ts';
 import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
+import { ModeGate } from './mode-gate.ts';
 import { GRANTED_REQUESTS } from './request-window.ts';
 import { isListPop } from './split-pop.ts';
 import { channelsUsedBy, SubscriptionCommands } from './subscription-commands.ts';
@@ -48,6 +49,10 @@ export class CommandRunner {
   readonly #client: CommandClient;
   readonly #transactions: Transactions;
   readonly #subscriptions: SubscriptionCommands;
+  readonly #gate: ModeGate;
+  /** The command that was held back before it has begun, and the one that has waited at the gate. */
+  #unstarted: Arguments | null = null;
+  #confirmed: Arguments | null = null;
   /** Where the last PUBLISH went. */
   #hubSlot = -1;
   /** The command for which the nodes have been asked, and their error. Only the same object, which `hold` has kept, may use it. */
@@ -66,6 +71,7 @@ export class CommandRunner {
     this.blocked = new BlockedCommands(client);
     this.#transactions = new Transactions(client);
     this.#subscriptions = new SubscriptionCommands(client);
+    this.#gate = new ModeGate(client, this.#transactions);
   }
 
   /** Whether the client gets nothing but messages. */
@@ -109,8 +115,31 @@ export class CommandRunner {
     this.forgetState();
   }
 
+  /** Executes the next command. The arguments may change after the call. */
+  start(args: Arguments): void {
+    const client = this.#client;
+    if (client.mode !== client.proxy.modes.current) {
+      // Each mode has its own lanes, so the order holds only if the former ones are empty.
+      if (client.caller.unanswered > 0) {
+        this.#unstarted = copyArguments(args);
+        client.hold(this.#unstarted);
+        return;
+      }
+      client.adoptMode();
+      this.#transactions.modeChanged();
+    }
+    if (client.mode.emulatesDatabases) this.executeInDatabase(args, true);
+    else this.execute(args, true);
+  }
+
   /** Executes the command that was held back. */
   resume(args: Arguments): void {
+    if (args === this.#unstarted) {
+      this.#unstarted = null;
+      this.start(args);
+      this.#confirmed = null;
+      return;
+    }
     const lacksPrefix = args === this.#lookedUp && this.#client.prefixDatabase !== 0;
     this.#lookedUp = null;
     if (lacksPrefix) this.executeInDatabase(args, false);
@@ -141,13 +170,17 @@ export class CommandRunner {
   /** Executes the next command. The arguments may change after the call. `isNew`: it has not been held back before. */
   execute(args: Arguments, isNew = false): void {
     const client = this.#client;
-    const { cluster, rules, metrics, locks, pendingSubscriptions, settings } = client.proxy;
+    const { cluster, rules, metrics, locks, pendingSubscriptions } = client.proxy;
     const { finder } = cluster;
-    const slot = finder.find(args);
+    let slot = finder.find(args);
     const { command } = finder;
-    if (command === null && isNew && this.#looksUp(args)) return;
     const rule = command === null ? null : rules.ruleOf(command);
-    if (this.#subscriptions.isChanging && rule?.kind !== 'subscription') {
+    if (isNew && this.#gate.isInUse && this.#waitsAtGate(args, rule)) return;
+    if (command === null && isNew && this.#looksUp(args)) return;
+    const { isSingleShard, emulatesDatabases } = client.mode;
+    if (isSingleShard && slot !== NO_KEYS && command !== null) slot = ONLY_SLOT;
+    const isBehindChange = this.#subscriptions.isChanging && rule?.kind !== 'subscription';
+    if (isBehindChange || (isSingleShard && this.#gate.couldOvertake(rule))) {
       client.hold(copyArguments(args));
       return;
     }
@@ -157,8 +190,10 @@ export class CommandRunner {
     const { identity } = client;
     const needsCheck = identity.account !== null && (!isPassedOn || identity.isAlwaysChecked);
     if (needsCheck && this.#isRefused(args, command)) return;
-    if (emulatesDatabases(settings) && this.#leavesDatabase(args, command)) return;
+    if (emulatesDatabases && this.#leavesDatabase(args, command)) return;
     if (pendingSubscriptions.isInUse && this.#waitsForSubscribers(args, command)) return;
+    // The checks may have used the finder.
+    finder.slot = slot;
     metrics.commandCount++;
     if (client.isLoggedIn) metrics.keys.received(args, finder);
     if (isPassedOn && client.isLoggedIn && !this.isSubscribed) {
@@ -191,6 +226,26 @@ export class CommandRunner {
     } else {
       this.#sendToSlot(client.homeSlot, args);
     }
+  }
+
+  /** Holds the command back, or answers it with an error, until the proxy knows how to serve it. Returns whether it does. */
+  #waitsAtGate(args: Arguments, rule: CommandRule | null): boolean {
+    const client = this.#client;
+    const { command } = client.proxy.cluster.finder;
+    const waiting = this.#gate.waitOf(args, rule, args === this.#confirmed);
+    if (waiting === null || (command === null && isHttp(args))) return false;
+    const kept = copyArguments(args);
+    client.isBusy = true;
+    startTask(client.proxy.turn, waiting, (error) => {
+      client.isBusy = false;
+      if (error === null) {
+        this.#unstarted = kept;
+        this.#confirmed = kept;
+        client.hold(kept);
+      } else client.fail(this.#transactions.refuse(command, error));
+      client.continueLater();
+    });
+    return true;
   }
 
   /** Holds a command back that the finder has not found, until the nodes were asked about it. Returns whether it does. */
@@ -310,6 +365,8 @@ export class CommandRunner {
       this.#evaluate(args);
     } else if (rule.kind === 'slot') {
       this.#sendToSlot(rule.slotOf(args) ?? client.homeSlot, args);
+    } else if (command?.fullName === 'swapdb' && client.mode.isSingleShard) {
+      this.#sendToSlot(ONLY_SLOT, args);
     } else {
       const name = command?.fullName.replace('|', ' ').toUpperCase();
       client.fail(`ERR ${name} is not available through the proxy: it ${rule.reason}`);
@@ -399,7 +456,8 @@ export class CommandRunner {
     const { primaries } = client.proxy.cluster;
     const problem = problemOfPublish(args);
     // Messages stay in their order when the hub changes.
-    if (client.caller.unanswered === 0 || this.#hubSlot < 0) {
+    if (client.mode.isSingleShard) this.#hubSlot = ONLY_SLOT;
+    else if (client.caller.unanswered === 0 || this.#hubSlot < 0) {
       this.#hubSlot = primaries.hubSlot();
     }
     if (problem === null) this.#sendToSlot(this.#hubSlot, args);
@@ -408,10 +466,10 @@ export class CommandRunner {
 
   #evaluate(args: Arguments): void {
     const client = this.#client;
-    const { cluster } = client.proxy;
+    const { cluster, modes } = client.proxy;
     const { finder, router } = cluster;
-    const problem = problemOfSource(args);
-    if (problem !== null && cluster.isSharded) client.fail(problem);
+    const problem = modes.isSharded ? problemOfSource(args) : null;
+    if (problem !== null) client.fail(problem);
     else if (finder.slot === SEVERAL_SLOTS) client.fail(crossSlotError(args, finder.keys));
     else if (finder.slot >= 0) {
       router.send(client.nowMs, client.caller, args, finder, this.#transactions.isWatching);

@@ -9,7 +9,6 @@ import type { Login } from '../nodes/greeting.ts';
 import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
-import { emulatesDatabases } from '../settings/settings.ts';
 import { type Account, type AccountClient, NO_ANSWER } from '../users/account.ts';
 import { type Refusal, refusalFor } from '../users/rights.ts';
 
@@ -49,7 +48,7 @@ export class Identity implements AccountClient {
   }
 
   get #emulatesDatabases(): boolean {
-    return emulatesDatabases(this.#client.proxy.settings);
+    return this.#client.mode.emulatesDatabases;
   }
 
   /** Returns the error, or null if a node accepts the login. After an error the former user stays. */

@@ -9,12 +9,16 @@ import type { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
 import type { Log } from '../runtime/host.ts';
 import type { Peers } from '../runtime/peers.ts';
 import type { Turn } from '../runtime/turn.ts';
+import type { ModeWatch } from '../single-shard/mode-watch.ts';
+import type { PrefixedKeys } from '../single-shard/prefixed-keys.ts';
 import type { RequestMemory } from './request-window.ts';
 
 export interface SessionHost extends ProxyFacts {
   readonly turn: Turn;
   readonly log: Log;
   readonly cluster: Cluster;
+  readonly modes: ModeWatch;
+  readonly prefixedKeys: PrefixedKeys;
   readonly requestMemory: RequestMemory;
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;

@@ -29,7 +29,8 @@ import type { Connection, ConnectionHandler } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
 import { startTask, type Task } from '../runtime/task.ts';
 import type { TurnTask } from '../runtime/turn.ts';
-import { emulatesDatabases, needsLogin } from '../settings/settings.ts';
+import { needsLogin } from '../settings/settings.ts';
+import { type Mode, ONLY_SLOT } from '../single-shard/mode.ts';
 import { Backlog } from './backlog.ts';
 import type { CommandClient } from './command-client.ts';
 import { CommandRunner } from './command-runner.ts';
@@ -73,8 +74,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   replyMode: ReplyMode = 'on';
   readonly proxy: SessionHost;
   readonly caller: SharedCaller;
-  /** Commands without a key go to the node of this slot. */
-  readonly homeSlot: number;
+  mode: Mode;
+  inputCount = 0;
   readonly #output: Output;
   readonly #decoder: CommandDecoder;
   readonly memory: ClientMemory;
@@ -116,7 +117,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.activeMs = this.connectedMs;
     this.nowMs = this.connectedMs;
     this.#isLoggedIn = !needsLogin(proxy.settings);
-    this.homeSlot = Math.imul(id, 0x9e3779b1) >>> 18;
+    this.mode = proxy.modes.current;
     this.#output = new Output(proxy.turn, BLOCKS, connection);
     this.memory = new ClientMemory(proxy.budget);
     this.window = new RequestWindow(proxy.requestMemory);
@@ -152,9 +153,23 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     return this.prefixDatabase + this.identity.database;
   }
   set database(database: number) {
-    if (emulatesDatabases(this.proxy.settings)) this.prefixDatabase = database;
+    if (this.mode.emulatesDatabases) this.prefixDatabase = database;
     else this.identity.database = database;
     this.#chooseAccess(this.protocol, true);
+  }
+
+  /** Commands without a key go to the node of this slot. */
+  get homeSlot(): number {
+    return this.mode.isSingleShard ? ONLY_SLOT : Math.imul(this.id, 0x9e3779b1) >>> 18;
+  }
+
+  adoptMode(): void {
+    const { database } = this;
+    if (this.prefixDatabase !== 0) this.proxy.prefixedKeys.suspect();
+    this.mode = this.proxy.modes.current;
+    this.prefixDatabase = 0;
+    this.identity.database = 0;
+    this.database = database;
   }
 
   get userName(): string {
@@ -233,6 +248,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   onData(chunk: Uint8Array): void {
     this.nowMs = this.proxy.time.monotonicMs();
     this.activeMs = this.nowMs;
+    this.inputCount++;
     if (this.#isLeaving) return;
     if (this.#isStopped || !this.#mayExecute()) {
       this.#backlog.add(chunk);
@@ -277,8 +293,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     try {
       while (this.#mayExecute() && this.#decodeNext()) {
         this.window.addCommand(sizeOf(decoder));
-        if (emulatesDatabases(this.proxy.settings)) this.#commands.executeInDatabase(decoder, true);
-        else this.#commands.execute(decoder, true);
+        this.#commands.start(decoder);
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;

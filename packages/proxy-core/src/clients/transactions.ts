@@ -10,17 +10,20 @@ import { crossSlotError, type WriteReply } from '@slotmesh/router';
 import type { CommandRule, TransactionRule } from '../commands/rule.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
 import { decodeArguments, encodeArguments } from '../protocol/arguments.ts';
-import { errorReply, nextOf } from '../protocol/merge-replies.ts';
+import { errorReply, nextOf, nullArray } from '../protocol/merge-replies.ts';
 import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
 import { compactText, startsWith, utf8Bytes } from '../runtime/bytes.ts';
 import type { ClientMemory } from '../runtime/client-memory.ts';
 import { all, startTask, type Task, waitFor } from '../runtime/task.ts';
 import { withOptionHint } from '../settings/option-hint.ts';
+import { ONLY_SLOT } from '../single-shard/mode.ts';
 import { hasRun, type Sender, SlotTransaction } from '../transactions/slot-transaction.ts';
 import { SplitTransaction } from '../transactions/split-transaction.ts';
 import { repeatFlagsOf, StepFlag, Steps } from '../transactions/steps.ts';
 import { notInTransaction, Transaction } from '../transactions/transaction.ts';
 import { WATCH_BYTES, WATCHED_KEY_BYTES, Watch } from '../transactions/watch.ts';
+import { isForPrimary, runAdapted } from '../transactions/whole-transaction.ts';
+import type { Identity } from './identity.ts';
 import type { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
 
@@ -33,6 +36,7 @@ export interface TransactionClient extends Sender {
   readonly proxy: SessionHost;
   readonly memory: ClientMemory;
   readonly window: RequestWindow;
+  readonly identity: Identity;
   database: number;
   readonly prefixDatabase: number;
   readonly nowMs: number;
@@ -51,6 +55,9 @@ export class Transactions {
   #open: Transaction | null = null;
   /** By slot. Null instead of empty. */
   #watches: Map<number, Watch> | null = null;
+  /** Whether the mode has changed under watched keys or the open transaction. */
+  #hasLostWatch = false;
+  #hasLostTransaction = false;
 
   constructor(client: TransactionClient) {
     this.#client = client;
@@ -64,6 +71,31 @@ export class Transactions {
   /** Whether keys are watched. Until EXEC, reads must not come from replicas, which may have older values. */
   get isWatching(): boolean {
     return this.#watches !== null;
+  }
+
+  /** Whether the open transaction names or watches a key. */
+  get hasKeys(): boolean {
+    return (this.#open?.slot ?? -1) >= 0;
+  }
+
+  /** Whether a single shard would treat the current command differently, which has keys in `slot` or none. */
+  needsSingleShard(slot: number, command: Command, rule: CommandRule | null): boolean {
+    const open = this.#open;
+    if (open === null) return command.fullName === 'watch' && !this.#fitsWatches(slot);
+    if (slot >= 0) return open.slot >= 0 && slot !== open.slot;
+    return rule !== null && isForPrimary(command);
+  }
+
+  /** The client has another mode. EXEC then answers as if a watched key had changed, and refuses steps that were made for the former mode. */
+  modeChanged(): void {
+    const open = this.#open;
+    const { mode, database } = this.#client;
+    this.#hasLostWatch ||= this.isWatching;
+    for (const watch of this.#watches?.values() ?? []) watch.release();
+    this.#watches = null;
+    if (open === null) return;
+    if (mode.isSingleShard && !open.isSplit && database === 0) open.enterSingleShard();
+    else this.#hasLostTransaction = true;
   }
 
   /** The commands of the open transaction. */
@@ -87,7 +119,8 @@ export class Transactions {
 
   /** A watch must not be checked between two parts of another client's transaction. */
   #takesLocks({ isSplit }: Transaction): boolean {
-    return isSplit || (this.isWatching && this.#client.proxy.settings.crossSlot === true);
+    const { mode, proxy } = this.#client;
+    return isSplit || (this.isWatching && !mode.isSingleShard && proxy.settings.crossSlot === true);
   }
 
   /** Executes the current command, with `args`. */
@@ -100,7 +133,10 @@ export class Transactions {
           this.#open = new Transaction({
             settings: client.proxy.settings,
             memory: client.memory,
-            isSharded: client.proxy.cluster.isSharded,
+            isSharded: client.proxy.modes.isSharded,
+            isSingleShard: client.mode.isSingleShard,
+            maySelect:
+              !client.identity.isCheckedByProxyAlone || !!client.identity.account?.hasAllDatabases,
             database: client.database,
             prefixDatabase: client.prefixDatabase,
             watches: this.#watches,
@@ -159,10 +195,11 @@ export class Transactions {
   /** Executes the current command, a script without keys. It runs on the hub, where its PUBLISH counts all receivers. */
   runKeylessScript(args: Arguments, command: Command): void {
     const client = this.#client;
-    const { cluster } = client.proxy;
+    const { cluster, modes } = client.proxy;
     const { keys } = cluster.finder;
-    const route = { slot: cluster.primaries.hubSlot(), command, keys };
-    if (!cluster.isSharded) cluster.router.send(client.nowMs, client.caller, args, route);
+    const slot = client.mode.isSingleShard ? ONLY_SLOT : cluster.primaries.hubSlot();
+    const route = { slot, command, keys };
+    if (!modes.isSharded) cluster.router.send(client.nowMs, client.caller, args, route);
     else
       client.runAlone(args, (kept) =>
         this.#checkScript(encodeArguments(kept), command, route.slot),
@@ -192,6 +229,8 @@ export class Transactions {
     this.#open?.release();
     this.#open = null;
     this.#watches = null;
+    this.#hasLostWatch = false;
+    this.#hasLostTransaction = false;
   }
 
   /** The connections of the watched keys have the former protocol or user. */
@@ -206,6 +245,16 @@ export class Transactions {
       client.fail('EXECABORT Transaction discarded because of previous errors.');
       return;
     }
+    if (this.#hasLostWatch) {
+      this.discard();
+      client.caller.reserve().answer(nullArray(client.access.protocol));
+      return;
+    }
+    if (this.#hasLostTransaction) {
+      this.discard();
+      client.fail('EXECABORT Transaction discarded because of: the single-shard mode was switched');
+      return;
+    }
     if (this.#takesLocks(transaction)) {
       client.runAlone(
         args,
@@ -217,8 +266,17 @@ export class Transactions {
     const { slot, steps } = transaction;
     const watch = this.#watches?.get(slot) ?? null;
     const unnamedKeys = watch?.unnamedKeys ?? [];
-    const whole = new SlotTransaction(client.proxy.cluster, slot, steps, unnamedKeys);
-    if (watch === null && !whole.needsCounts) {
+    const { cluster } = client.proxy;
+    const whole = new SlotTransaction(cluster, slot, steps, unnamedKeys);
+    if (transaction.isAdapted) {
+      const run = (adapted: Steps) =>
+        this.#execAlone(new SlotTransaction(cluster, slot, adapted, unnamedKeys), watch);
+      client.runAlone(
+        args,
+        () => runAdapted(cluster, client, steps, run),
+        () => transaction.release(),
+      );
+    } else if (watch === null && !whole.needsCounts(client)) {
       transaction.release();
       this.#execShared(whole);
     } else
@@ -262,12 +320,16 @@ export class Transactions {
     return new SplitTransaction(this.#client.proxy, this.#client, transaction, watches).run();
   }
 
+  #fitsWatches(slot: number): boolean {
+    const [former] = this.#watches?.values() ?? [];
+    return slot >= 0 && (former === undefined || former.slot === slot);
+  }
+
   #watchKeys(args: Arguments): void {
     const client = this.#client;
     const { slot, keys } = client.proxy.cluster.finder;
     const [former] = this.#watches?.values() ?? [];
-    const fits = slot >= 0 && (former === undefined || former.slot === slot);
-    if (fits || client.proxy.settings.crossSlot) {
+    if (this.#fitsWatches(slot) || client.proxy.settings.crossSlot) {
       client.runAlone(args, (kept) => this.#watchOnNodes(kept));
     } else {
       client.fail(withOptionHint(crossSlotError(args, keys, former?.firstKey)));
@@ -275,9 +337,10 @@ export class Transactions {
   }
 
   *#watchOnNodes({ buffer, starts, ends, count }: Arguments): Task<Uint8Array> {
-    const { proxy, access, memory } = this.#client;
+    const { proxy, access, memory, mode } = this.#client;
     const watches = this.#watches ?? new Map<number, Watch>();
-    const slotAt = (i: number) => keySlotOfRange(buffer, starts[i], ends[i]);
+    const slotAt = (i: number) =>
+      mode.isSingleShard ? ONLY_SLOT : keySlotOfRange(buffer, starts[i], ends[i]);
     const newSlots = new Set<number>();
     let bytes = 0;
     for (let i = 1; i < count; i++) {

@@ -7,7 +7,7 @@ import { integerAt, textAt, wordAt } from '../protocol/arguments.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
 import { withOptionHint } from '../settings/option-hint.ts';
-import { emulatesDatabases, needsLogin } from '../settings/settings.ts';
+import { needsLogin } from '../settings/settings.ts';
 import { nameProblem } from './client.ts';
 import type { Client, CommandRules, LocalRule } from './rule.ts';
 
@@ -72,19 +72,21 @@ function ping(client: Client, args: Arguments, reply: ReplyWriter): void {
 /** The nodes decide, unless the proxy emulates databases. */
 function prepareSelect(client: Client, args: Arguments): Task<string | null> | null {
   const index = integerAt(args, 1) ?? 0;
-  return index <= 0 || emulatesDatabases(client.proxy.settings) ? null : tryDatabase(client, index);
+  return index <= 0 || client.mode.emulatesDatabases ? null : tryDatabase(client, index);
 }
 
 function* tryDatabase(client: Client, index: number): Task<string | null> {
   const error = yield* client.tryDatabase(index);
   if (error === null || !error.startsWith('ERR ')) return error;
   if (index >= DATABASE_COUNT) return NO_SUCH_DATABASE;
-  return client.proxy.settings.crossSlot ? error : withOptionHint(error);
+  return client.proxy.settings.crossSlot || client.mode.isSingleShard
+    ? error
+    : withOptionHint(error);
 }
 
 function select(client: Client, args: Arguments, reply: ReplyWriter): void {
   const index = integerAt(args, 1);
-  const isEmulated = emulatesDatabases(client.proxy.settings);
+  const isEmulated = client.mode.emulatesDatabases;
   if (index === null) reply.error('ERR value is not an integer or out of range');
   else if (index < 0 || (isEmulated && index >= DATABASE_COUNT)) reply.error(NO_SUCH_DATABASE);
   else {

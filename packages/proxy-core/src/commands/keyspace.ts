@@ -6,7 +6,6 @@ import { visibleKeys, visibleScan } from '../cross-slot/databases.ts';
 import { encodeArguments, listArguments } from '../protocol/arguments.ts';
 import { decodeReply, joinArrays, nullString, sameReply, sum } from '../protocol/merge-replies.ts';
 import { all, type Task } from '../runtime/task.ts';
-import { emulatesDatabases } from '../settings/settings.ts';
 import { askAll } from './ask-all.ts';
 import { confirmOwners } from './confirm-owners.ts';
 import { countDatabase, flushDatabase, randomKeyOfDatabase } from './database-scans.ts';
@@ -35,7 +34,7 @@ function listing(run: Run, visible: typeof visibleKeys): NodesRule {
 }
 
 function hasDatabases({ client }: NodesCall): boolean {
-  return emulatesDatabases(client.proxy.settings);
+  return client.mode.emulatesDatabases;
 }
 
 /** A user for monitoring may lack SCAN. In database 0 it gets the count of all databases, as from INFO. */

@@ -11,6 +11,7 @@ import type { SubscriptionKind } from '../pubsub/subscription.ts';
 import type { Connection, HostTime } from '../runtime/host.ts';
 import type { Task } from '../runtime/task.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
+import type { Mode } from '../single-shard/mode.ts';
 import type { Accounts } from '../users/accounts.ts';
 
 /** Which replies a client gets: see CLIENT REPLY. `skip` is for the next reply only. */
@@ -31,6 +32,8 @@ export interface Client {
   capabilities: string;
   /** Set by SELECT. Change it only in a command that `waits`. */
   database: number;
+  /** The mode in which its commands are served. It follows the proxy's between two commands. */
+  readonly mode: Mode;
   /** The user that it is logged in as. */
   readonly userName: string;
   /** Change it only in a command that `waits`. */

@@ -3,7 +3,6 @@
 import { encodeCommand } from '@slotmesh/resp';
 import { listArguments } from '../protocol/arguments.ts';
 import { errorOf, isString, sameReply, smallest } from '../protocol/merge-replies.ts';
-import { emulatesDatabases } from '../settings/settings.ts';
 import { askAll } from './ask-all.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
@@ -16,9 +15,10 @@ const everywhere: CommandRule = {
 const load: CommandRule = {
   kind: 'nodes',
   *run(call) {
-    const { settings, scripts } = call.client.proxy;
+    const { mode, proxy } = call.client;
+    const { scripts } = proxy;
     const replies = yield* call.sendToAll();
-    if (!emulatesDatabases(settings) || errorOf(replies) !== null) return sameReply(replies);
+    if (!mode.emulatesDatabases || errorOf(replies) !== null) return sameReply(replies);
     const guarded = encodeCommand(['SCRIPT', 'LOAD', scripts.add(listArguments(call.args)[2])]);
     const error = errorOf(yield* call.sendToAll(guarded));
     yield* call.askWorkers();

@@ -80,6 +80,8 @@ export class Cluster implements LinkHost {
   readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */
   redisVersion: string = VERSION_ASSUMED;
+  /** Called each second, after the first update of the slot table, and when a node has refused keys in several slots. */
+  checkMode: () => void = () => undefined;
   readonly #settings: ProxyCoreSettings;
   readonly #log: Log;
   readonly #slots: SlotWatch;
@@ -275,6 +277,10 @@ export class Cluster implements LinkHost {
     this.network.recheck(node);
   }
 
+  slotsCrossed(): void {
+    this.turn.defer(this.checkMode);
+  }
+
   nodeAnswered(node: NodeAddress): void {
     this.#problems.clear(node);
     this.#lostPrimaries.answered(node);
@@ -306,6 +312,7 @@ export class Cluster implements LinkHost {
     for (const node of replaced) this.#formerOwners.add(node);
     if (replaced.length > 0) this.turn.defer(() => this.#leave(replaced));
     if (!this.#hasLearned) startTask(this.turn, this.#learn());
+    if (former.size === 0) this.turn.defer(this.checkMode);
   }
 
   #presentOwners(): Set<ClusterNode> {
@@ -357,6 +364,7 @@ export class Cluster implements LinkHost {
     if (hasClients && nowMs - this.#updatedMs > ROUTINE_REFRESH_MS - CHECK_INTERVAL_MS / 2)
       this.refresh();
     this.primaries.check(accesses.some(({ pool }) => pool.usesOtherNodes));
+    this.checkMode();
     const used = this.#settings.reads === 'primary' ? this.#presentOwners() : this.table.nodes;
     for (const node of used) {
       if (!node.isReachable && !this.#probed.has(node)) startTask(this.turn, this.#probe(node));

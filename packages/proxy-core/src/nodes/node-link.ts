@@ -69,6 +69,8 @@ export interface LinkHost {
   readonly refresh: () => void;
   /** A node knows no owner of a slot. It may have been reset, and could join another cluster next. */
   readonly slotUnserved: (node: ClusterNode) => void;
+  /** A node has refused keys in several slots, which the proxy sends only to a single shard. */
+  readonly slotsCrossed: () => void;
   /** A link can be used. */
   readonly nodeAnswered: (node: ClusterNode) => void;
   /** A link has ended for another reason than a decision of the proxy. */
@@ -372,6 +374,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#observer?.replied(nowMs, request, bytes, start, end);
     if (bytes[start] === MINUS && startsWith(bytes, '-CLUSTERDOWN Hash slot', start)) {
       this.#host.slotUnserved(this.node);
+    } else if (bytes[start] === MINUS && startsWith(bytes, '-CROSSSLOT ', start)) {
+      this.#host.slotsCrossed();
     }
     this.#host.router.replied(nowMs, request, bytes, start, end);
   }

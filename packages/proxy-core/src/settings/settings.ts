@@ -26,8 +26,11 @@ export interface ProxyCoreSettings {
    * transaction is not atomic. It must not change while the proxy runs.
    */
   readonly crossSlot?: boolean;
-  /** With `crossSlot`: whether SELECT emulates databases 1 to 15, in place of those of the nodes. It must not change while the proxy runs. */
-  readonly prefixDatabases?: boolean;
+  /**
+   * With `crossSlot`: whether SELECT emulates databases 1 to 15, in place of those of the nodes. A cluster that is or was a single shard
+   * uses its own, unless this is `always`. It must not change while the proxy runs.
+   */
+  readonly prefixDatabases?: boolean | 'always';
   /** How long a command may wait while the cluster recovers. */
   readonly retrySeconds: number;
   /** How long a node may take for a reply. */
@@ -66,7 +69,7 @@ export function needsLogin({ password, passLogin }: ProxyCoreSettings): boolean 
   return passLogin || password !== '';
 }
 
-/** Whether databases are prefixes of keys in database 0 of the nodes. */
-export function emulatesDatabases({ crossSlot, prefixDatabases }: ProxyCoreSettings): boolean {
+/** Whether databases may be prefixes of keys in database 0 of the nodes. */
+export function allowsPrefixes({ crossSlot, prefixDatabases }: ProxyCoreSettings): boolean {
   return crossSlot === true && prefixDatabases !== false;
 }

@@ -12,6 +12,7 @@ import { COUNT_COMMANDS, problemOfCounts } from '../protocol/whole-keyspace.ts';
 import { ByteBuffer, encodeTexts } from '../runtime/byte-buffer.ts';
 import { concatBytes, latin1Bytes } from '../runtime/bytes.ts';
 import { all, type Task } from '../runtime/task.ts';
+import type { Mode } from '../single-shard/mode.ts';
 import { StepFlag, type Steps } from './steps.ts';
 import type { Watch } from './watch.ts';
 
@@ -27,6 +28,7 @@ export interface Sender {
   readonly caller: SharedCaller;
   /** A transaction without keys goes to the node of this slot. */
   readonly homeSlot: number;
+  readonly mode: Mode;
 }
 
 /** Whether a reply to EXEC has the replies of commands: it is neither an error nor null. */
@@ -55,8 +57,8 @@ export class SlotTransaction {
   }
 
   /** Whether a script without keys could miss the keys of other nodes. */
-  get needsCounts(): boolean {
-    return this.#hasKeylessScript && this.#cluster.isSharded;
+  needsCounts({ mode }: Sender): boolean {
+    return this.#hasKeylessScript && !mode.isSingleShard && this.#cluster.isSharded;
   }
 
   /** Whether it has a PUBLISH, and its node has no subscribers to count. */
@@ -76,7 +78,7 @@ export class SlotTransaction {
   /** Decides whether its scripts are checked. */
   *prepare(sender: Sender): Task<void> {
     const { access, caller } = sender;
-    if (!this.needsCounts) return;
+    if (!this.needsCounts(sender)) return;
     if (!access.mayCountCommands) {
       const bytes = concatBytes([MULTI, COUNT_COMMANDS, EXEC]);
       const slot = this.#cluster.primaries.hubSlot();
@@ -87,9 +89,9 @@ export class SlotTransaction {
   }
 
   /** Everything from MULTI to EXEC. */
-  toBatch({ homeSlot }: Sender): RequestBatch {
+  toBatch({ homeSlot, mode }: Sender): RequestBatch {
     const steps = this.#steps;
-    const needsHub = this.#publishes || this.#hasKeylessScript;
+    const needsHub = !mode.isSingleShard && (this.#publishes || this.#hasKeylessScript);
     const anySlot = needsHub ? this.#cluster.primaries.hubSlot() : homeSlot;
     const pieces = [MULTI, this.countsCommands ? this.#withCounts() : steps.bytes];
     let replyCount = steps.count + 2;

@@ -143,8 +143,8 @@ export class SplitTransaction {
     const [first, later] = [new ByteBuffer(), new ByteBuffer()];
     for (const replies of [first, later]) replies.addText('*\r\n');
     // After its first part a transaction has to finish, also if its client leaves.
-    const { access, caller, homeSlot } = this.#sender;
-    const lasting = { access, caller: caller.detached(), homeSlot };
+    const { access, caller, homeSlot, mode } = this.#sender;
+    const lasting = { access, caller: caller.detached(), homeSlot, mode };
     let isFirst = true;
     for (const { slot, steps, isLastOfSlot } of this.#parts) {
       const watch = isFirst ? this.#lead : null;

@@ -21,8 +21,10 @@ import { problemOfPublish } from '../pubsub/key-events.ts';
 import { type ClientMemory, offHeapCost } from '../runtime/client-memory.ts';
 import { withOptionHint } from '../settings/option-hint.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
+import { ONLY_SLOT } from '../single-shard/mode.ts';
 import { repeatFlagsOf, STEP_BYTES, StepFlag, Steps } from './steps.ts';
 import type { Watch } from './watch.ts';
+import { isForPrimary, needsAdapting } from './whole-transaction.ts';
 
 /** The default of `client-query-buffer-limit`, above which a node would close the connection. */
 const BYTES_MAX = 1024 * 1024 * 1024;
@@ -41,6 +43,9 @@ export interface TransactionScope {
   readonly settings: ProxyCoreSettings;
   readonly memory: ClientMemory;
   readonly isSharded: boolean;
+  readonly isSingleShard: boolean;
+  /** False if only the proxy checks the user's rules for databases, which it does for the selected one. */
+  readonly maySelect: boolean;
   readonly database: number;
   readonly prefixDatabase: number;
   readonly watches: ReadonlyMap<number, Watch> | null;
@@ -53,9 +58,11 @@ export class Transaction {
   slot = -1;
   /** Whether a command has a key in another slot. */
   isSplit = false;
+  /** Whether it needs `runAdapted`. */
+  isAdapted = false;
   /** One for each command, or for each slot of a command such as DEL. */
   steps: Steps = new Steps();
-  readonly #scope: TransactionScope;
+  #scope: TransactionScope;
   /** Commands with several steps, by the index of the first. */
   #splitCommands: Map<number, SplitCommand> | null = null;
   #key: Uint8Array | undefined;
@@ -69,6 +76,12 @@ export class Transaction {
     const [watch] = scope.watches.values();
     this.slot = watch.slot;
     this.#key = watch.firstKey;
+  }
+
+  /** The cluster has become a single shard, and the watches are gone. Its commands so far must be in one slot. */
+  enterSingleShard(): void {
+    this.#scope = { ...this.#scope, isSingleShard: true, isSharded: false, watches: null };
+    if (this.slot >= 0) this.slot = ONLY_SLOT;
   }
 
   /** Adds a command. Returns the error if that is impossible, or null. */
@@ -94,7 +107,10 @@ export class Transaction {
     else for (const part of split.parts) this.#useSlot(part.slot);
     // The commands of a broken transaction are never sent.
     if (this.isBroken) return null;
-    if (this.#scope.watches !== null) markNamed(this.#scope.watches, args, route);
+    if (this.#scope.watches !== null) {
+      markNamed(this.#scope.watches, args, route, this.#scope.isSingleShard);
+    }
+    this.isAdapted ||= this.#scope.isSingleShard && needsAdapting(command);
     let flags = repeatFlagsOf(command);
     if (slot === -1 && command.flags & CommandFlag.script) flags |= StepFlag.keylessScript;
     if (rule?.kind === 'publish') flags |= StepFlag.publish;
@@ -142,7 +158,7 @@ export class Transaction {
 
   #problemOf(args: Arguments, command: Command, rule: CommandRule | null): string | null {
     const { fullName } = command;
-    const { isSharded, database, prefixDatabase } = this.#scope;
+    const { isSharded, isSingleShard, maySelect, database, prefixDatabase } = this.#scope;
     if (!command.accepts(args.count)) {
       return `ERR wrong number of arguments for '${fullName}' command`;
     }
@@ -151,7 +167,8 @@ export class Transaction {
     // Valkey would change the database of all clients that share the connection.
     const changesDatabase =
       fullName === 'select' && (prefixDatabase !== 0 || textAt(args, 1) !== String(database));
-    if (!isKnown || changesDatabase) {
+    const isWhole = isSingleShard && isForPrimary(command) && (maySelect || !changesDatabase);
+    if (!isWhole && (!isKnown || changesDatabase)) {
       const name = fullName.replace('|', ' ').toUpperCase();
       return `ERR ${name} is not available in a transaction through the proxy`;
     }
@@ -196,10 +213,11 @@ function markNamed(
   watches: ReadonlyMap<number, Watch>,
   { buffer, starts, ends }: Arguments,
   { keys }: Route,
+  isSingleShard: boolean,
 ): void {
   for (const at of keys.positions.subarray(0, keys.count)) {
-    const watch = watches.get(keySlotOfRange(buffer, starts[at], ends[at]));
-    watch?.markNamed(buffer, starts[at], ends[at]);
+    const slot = isSingleShard ? ONLY_SLOT : keySlotOfRange(buffer, starts[at], ends[at]);
+    watches.get(slot)?.markNamed(buffer, starts[at], ends[at]);
   }
 }
 

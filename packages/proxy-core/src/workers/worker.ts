@@ -21,6 +21,8 @@ import type { Peers } from '../runtime/peers.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
 import { Turn } from '../runtime/turn.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
+import { ModeWatch } from '../single-shard/mode-watch.ts';
+import { PrefixedKeys } from '../single-shard/prefixed-keys.ts';
 import { Accounts } from '../users/accounts.ts';
 import type { ProxyCore, ProxyCoreOptions, ProxyReport } from './proxy-core.ts';
 
@@ -46,6 +48,8 @@ class Worker implements SessionHost, ProxyCore {
   readonly random: Random;
   readonly turn: Turn;
   readonly cluster: Cluster;
+  readonly modes: ModeWatch;
+  readonly prefixedKeys: PrefixedKeys;
   readonly accounts: Accounts;
   readonly scripts: GuardedScripts;
   readonly locks: SlotLocks;
@@ -76,6 +80,8 @@ class Worker implements SessionHost, ProxyCore {
     this.locks = new SlotLocks(host.time, settings.retrySeconds * 1000 + LEASE_MS);
     this.pendingSubscriptions = new PendingSubscriptions(host.time);
     this.cluster = new Cluster({ settings, turn, network: host.network, random, log, metrics });
+    this.modes = new ModeWatch(this.cluster, settings, log);
+    this.prefixedKeys = new PrefixedKeys(this.cluster);
     this.scripts = new GuardedScripts(this.cluster);
     this.accounts = new Accounts(this.cluster, log);
   }

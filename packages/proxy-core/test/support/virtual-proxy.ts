@@ -19,9 +19,15 @@ export class VirtualProxy {
   /** The proxy's log. */
   readonly lines: string[] = [];
 
-  constructor(settings: Partial<ProxyCoreSettings> = {}, options: MemoryClusterOptions = {}) {
+  /** `prepare` is called before the proxy starts. */
+  constructor(
+    settings: Partial<ProxyCoreSettings> = {},
+    options: MemoryClusterOptions = {},
+    prepare?: (cluster: MemoryCluster) => void,
+  ) {
     const directives = { 'cluster-node-timeout': '2000', ...options.directives };
     this.cluster = new MemoryCluster({ replicas: 1, ...options, directives });
+    prepare?.(this.cluster);
     this.proxy = this.cluster.startProxy({ settings, log: (line) => this.lines.push(line) });
   }
 

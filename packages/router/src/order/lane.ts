@@ -56,7 +56,8 @@ interface Wait {
 export class PendingRequest extends ReplyPlace {
   readonly client: RoutedClient;
   readonly lane: Lane;
-  readonly slot: number;
+  /** That of its lane, until a node names another: the lane of a single shard has the keys of all slots. */
+  slot: number;
   /** The encoded command is `bytes[start, end)`. */
   bytes: Uint8Array;
   start = 0;

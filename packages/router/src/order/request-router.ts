@@ -411,8 +411,8 @@ export class RequestRouter {
   }
 
   /** The node for a request without ASK. Null if the slot has no known owner. */
-  #nodeFor({ lane, isRead, needsPrimary }: PendingRequest): ClusterNode | null {
-    const shard = this.#table.shardOf(lane.slot);
+  #nodeFor({ lane, slot, isRead, needsPrimary }: PendingRequest): ClusterNode | null {
+    const shard = this.#table.shardOf(slot);
     if (shard === null) return null;
     if (this.#reads === 'primary' || !isRead || needsPrimary) return shard.primary;
     // A read need not wait for requests that are in flight to another node of the shard.
@@ -432,6 +432,13 @@ export class RequestRouter {
     const redirection = readRedirection(bytes, start, end);
     const target = redirection && node && this.#table.follow(redirection, node);
     if (target !== null && refusal === 'ask') request.askNode = target;
+    if (redirection !== null && node !== null && redirection.slot !== request.slot) {
+      // A replica takes over all slots of its primary, so the requests behind this one must follow it.
+      const isFailover =
+        target !== null && this.#table.shardOf(lane.slot)?.replicas.includes(target);
+      if (isFailover) this.#table.follow({ ...redirection, slot: lane.slot }, node);
+      request.slot = redirection.slot;
+    }
     if (refusal !== 'ask' && refusal !== 'tryAgain') this.#effects.refresh(node ?? undefined);
     forgetAttemptsIfBlocked(nowMs, request);
     if (this.#postpone(nowMs, request, refusal)) return;

@@ -66,6 +66,10 @@ export class SingleShard implements ClusterFeature, SingleShardPort {
     return this.#isSwitchedOn && this.#hasDatabases && this.#isOneShard;
   }
 
+  get hasDatabases(): boolean {
+    return this.#hasDatabases && (this.#switches !== 0 || this.#isWanted);
+  }
+
   /** For replication: whether this node's stream has, or has had, commands across slots. */
   get crossings(): 'never' | 'now' | 'earlier' {
     if (this.#isSwitchedOn) return 'now';

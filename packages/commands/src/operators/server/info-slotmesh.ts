@@ -36,6 +36,7 @@ function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): Inf
     ['config_save_failing', saveError === null ? 0 : 1],
     ['single_shard', cluster.singleShard?.isOn ? 1 : 0],
   ];
+  if (cluster.singleShard?.hasDatabases) fields.push(['single_shard_databases', 1]);
   const { machine } = topology.labelsOf(self);
   if (machine) fields.push(['machine_name', machine]);
   if (holdsLease !== null) fields.push(['write_lease_held', holdsLease ? 1 : 0]);
