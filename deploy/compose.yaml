@@ -1,4 +1,4 @@
-# Three durable nodes behind a proxy on 127.0.0.1:6379. It needs SLOTMESH_PASSWORD and SLOTMESH_SECRET; see docs/kubernetes.md.
+# A single shard of three durable nodes behind a proxy on 127.0.0.1:6379. It needs SLOTMESH_PASSWORD and SLOTMESH_SECRET; see docs/kubernetes.md.
 name: slotmesh
 
 x-container: &container
@@ -28,7 +28,8 @@ x-node: &node
   command: >-
     slotmesh-container start
     --slotmesh-join node1:6379,node2:6379,node3:6379
-    --slotmesh-shards 1 --slotmesh-replicas 2 --slotmesh-durable yes --appendfsync always
+    --slotmesh-single-shard yes --slotmesh-shards 1 --slotmesh-replicas 2
+    --slotmesh-durable yes --appendfsync always
     --slotmesh-secret-file /run/secrets/bus --cluster-sync-users yes
     --cluster-node-timeout 3000 --repl-diskless-sync-delay 0
     --maxmemory ${SLOTMESH_MAXMEMORY:-1gb}

@@ -9,6 +9,8 @@ image:
 # There are shards * (replicas + 1) nodes. Change both with `helm upgrade`, never with `kubectl scale`.
 shards: 1
 replicas: 2
+# A release that is installed with one shard serves any keys together, as one Redis does. To switch that later, follow the runbook.
+singleShard: true
 # No failover or crash loses an acknowledged write. It needs three nodes, and is fixed at the installation.
 durable: true
 # A primary that is silent for this long is replaced.
@@ -47,7 +49,7 @@ nodes:
 proxy:
   count: 2
   serviceType: ClusterIP
-  # Further settings, such as `cross-slot: yes`.
+  # Further settings, such as `workers: 2`.
   config: {}
   resources:
     requests: { cpu: 500m, memory: 512Mi }

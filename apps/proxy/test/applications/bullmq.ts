@@ -16,11 +16,15 @@ const LOCK_MS = 100;
 const soon = (what: string, check: () => unknown): Promise<unknown> =>
   eventually(what, check, { intervalMs: 10 });
 
-export async function useBullmq(deployment: Deployment, name: string): Promise<void> {
+/** With the default `prefix`, all keys of a queue, and of the queues of a flow, are in one slot. */
+export async function useBullmq(
+  deployment: Deployment,
+  name: string,
+  prefix: string = `{${name}}`,
+): Promise<void> {
   // The package demands the option for blocking commands.
   const connection = await connectIoredis(deployment, { maxRetriesPerRequest: null });
-  // All keys of a queue, and of the queues of a flow, are in one slot.
-  const options = { connection, prefix: `{${name}}` };
+  const options = { connection, prefix };
   const queue = new Queue('jobs', options);
   const limited = new Queue('limited', options);
   const flows = new FlowProducer(options);

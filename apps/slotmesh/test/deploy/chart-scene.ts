@@ -13,7 +13,8 @@ import { find, render } from './manifests.ts';
 import { Pods, PROXY, SERVICE } from './pods.ts';
 
 const VARIANTS = {
-  default: { values: 'shards=1', acts: [replaceVolumes] },
+  default: { values: 'shards=1', acts: [replaceVolumes, crossSlots] },
+  growth: { values: 'shards=1', acts: [crossSlots, grow] },
   shards: { values: 'shards=3,replicas=1', acts: [replaceVolumes, scale] },
   'shards-tls': { values: 'shards=3,replicas=1,tls.enabled=true', acts: [replaceVolumes, scale] },
   password: {
@@ -133,6 +134,19 @@ async function replaceVolumes(): Promise<void> {
   });
   const { shards } = find(pods.objects, 'ConfigMap', 'slotmesh-shape').data;
   await eventually('no ghost', () => expectShape(Number(shards)), PROBING);
+  await progress();
+}
+
+async function crossSlots(): Promise<void> {
+  assert.equal(await ask(SERVICE, 'MSETNX', 'one', '1', 'other', '2'), '1');
+  assert.equal(await ask(SERVICE, 'DEL', 'one', 'other'), '2');
+}
+
+async function grow(): Promise<void> {
+  await assert.rejects(upgrade(['--set', 'shards=3,replicas=1']), /single.shard/);
+  await follow('Grow beyond one shard');
+  await eventually('3 shards', () => expectShape(3), PROBING);
+  await assert.rejects(ask(SERVICE, 'MSETNX', 'one', '1', 'other', '2'), /CROSSSLOT/);
   await progress();
 }
 

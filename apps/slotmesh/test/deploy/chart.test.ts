@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { HELM } from '../../../../scripts/testing/deploy-tools.ts';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
-import { find, render } from './manifests.ts';
+import { containerOf, find, render } from './manifests.ts';
 
 beforeEach(({ skip }) => needProgram(HELM.name, existsSync(HELM.command), skip));
 
@@ -14,6 +14,16 @@ it('changes only the number of pods for another shape, so that none restarts', (
   const three = nodesWith();
   expect(three.replicas).toBe(3);
   expect(nodesWith('--set', 'shards=4,replicas=1')).toEqual({ ...three, replicas: 8 });
+});
+
+it.each([
+  ['shards=1', 'yes'],
+  ['singleShard=false', 'no'],
+  ['shards=3', 'no'],
+])('with %s, the nodes get slotmesh-single-shard %s', (value, word) => {
+  const objects = render('--set', value);
+  const { args } = containerOf(find(objects, 'StatefulSet').spec.template.spec, objects, {});
+  expect(args[args.indexOf('--slotmesh-single-shard') + 1]).toBe(word);
 });
 
 it('writes booleans and large numbers as directives have them, and lets them override its own', () => {
@@ -49,6 +59,7 @@ it.each([
   ['replicaCount=3', 'replicaCount'],
   ['replicas=1', 'need three nodes'],
   ['config.requirepass=a', 'requirepass'],
+  ['config.slotmesh-single-shard=yes', 'slotmesh-single-shard'],
   ['image.repository=', 'set image.repository'],
   ['tls.existingSecret=a', 'need tls.enabled'],
 ])('refuses %s', (value, reason) => {

@@ -80,6 +80,8 @@ await network.play(async () => {
   await Promise.all(containers.map(({ host }) => host.stop('SIGKILL')));
   const [node] = await up(names);
   await node.untilPasses(['slotmesh-container', 'tool', 'check', 'localhost:6379']);
+  const client = connect();
+  assert.equal(await client.msetnx('one', 1, 'other', 2).finally(() => client.disconnect()), 1);
   await expectKeys(connect(), writer.acknowledged);
   console.log(`found all ${writer.acknowledged.length} acknowledged writes`);
 });

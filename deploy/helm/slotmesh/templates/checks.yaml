@@ -16,6 +16,9 @@
 {{- fail "metrics.podMonitor needs metrics.enabled" }}
 {{- end }}
 {{- with $installed := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-shape" (include "slotmesh.name" .))).data }}
+{{- if and (hasKey $installed "singleShard") (ne $installed.singleShard (toString $.Values.singleShard)) }}
+{{- fail "singleShard is fixed at the installation: switch the mode with `slotmesh-container tool single-shard localhost:6379 on` or `off` in a pod" }}
+{{- end }}
 {{- range $name, $value := dict "durable" $.Values.durable "tls.enabled" $.Values.tls.enabled }}
 {{- if ne (get $installed $name) (toString $value) }}
 {{- fail (printf "%s is fixed at the installation: install a second release, and restore a backup there" $name) }}

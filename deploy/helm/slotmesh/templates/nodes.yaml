@@ -2,6 +2,7 @@
 slotmesh-join: {{ include "slotmesh.seeds" . }}
 slotmesh-shards: $(SLOTMESH_SHARDS)
 slotmesh-replicas: $(SLOTMESH_REPLICAS)
+slotmesh-single-shard: $(SLOTMESH_SINGLE_SHARD)
 slotmesh-durable: {{ .Values.durable }}
 appendfsync: {{ ternary "always" "everysec" .Values.durable }}
 maxmemory: {{ quote .Values.maxmemory }}
@@ -50,6 +51,11 @@ metadata:
 data:
   shards: {{ int .Values.shards | quote }}
   replicas: {{ int .Values.replicas | quote }}
+  singleShard: {{ quote .Values.singleShard }}
+  {{- /* A release that shrinks to one shard must not enter the mode at the next restart of its pods. */}}
+  {{- $installed := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-shape" $name)).data }}
+  {{- $mayBegin := or (not $installed) (eq (get $installed "single-shard") "yes") }}
+  single-shard: {{ and .Values.singleShard (eq (int .Values.shards) 1) $mayBegin | ternary "yes" "no" | quote }}
   durable: {{ quote .Values.durable }}
   tls.enabled: {{ quote .Values.tls.enabled }}
 ---
@@ -116,6 +122,9 @@ spec:
             - name: SLOTMESH_REPLICAS
               valueFrom:
                 configMapKeyRef: { name: {{ $name }}-shape, key: replicas }
+            - name: SLOTMESH_SINGLE_SHARD
+              valueFrom:
+                configMapKeyRef: { name: {{ $name }}-shape, key: single-shard }
           workingDir: /var/lib/slotmesh
           args:
             - slotmesh-container

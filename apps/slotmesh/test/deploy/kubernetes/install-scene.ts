@@ -158,6 +158,7 @@ async function checkUpgrades(release: Release): Promise<void> {
   await release.withHook('upgrade', ...set, 'auth.password=new');
   assert.deepEqual(await secrets(), [{ ...before[0], password: btoa('new') }, before[1]]);
   await assert.rejects(release.helm('upgrade', ...set, 'tls.enabled=false'), /is fixed/);
+  await assert.rejects(release.helm('upgrade', ...set, 'singleShard=false'), /is fixed/);
   console.log('upgrades keep the secrets, and change the number of pods only after their hook');
 }
 
