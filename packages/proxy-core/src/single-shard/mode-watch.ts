@@ -4,11 +4,12 @@
 // no key and on no proxy's history, so all proxies decide alike.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { encodeCommand, ReplyError } from '@slotmesh/resp';
+import { ReplyError } from '@slotmesh/resp';
 import { infoOf } from '@slotmesh/resp/internal';
 import { callBatch } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { decodeTextReply } from '../protocol/merge-replies.ts';
+import { MODE_QUESTION } from '../protocol/mode-question.ts';
 import type { Log } from '../runtime/host.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
 import { allowsPrefixes, type ProxyCoreSettings } from '../settings/settings.ts';
@@ -21,7 +22,6 @@ import {
   WITH_PREFIXES,
 } from './mode.ts';
 
-const QUESTION: Uint8Array = encodeCommand(['INFO', 'slotmesh']);
 /** A user that may not send INFO tries again after this time. Each attempt adds to the node's ACL LOG. */
 const DENIAL_VALID_MS = 600_000;
 const DENIED = /^(NOPERM |ERR unknown command)/;
@@ -119,7 +119,7 @@ export class ModeWatch {
   #ask(slot: number, done: (error: string | null) => void): void {
     const cluster = this.#cluster;
     const number = ++this.#askedCount;
-    const batch = { slot, bytes: QUESTION, replyCount: 1, isRead: true, needsPrimary: true };
+    const batch = { slot, bytes: MODE_QUESTION, replyCount: 1, isRead: true, needsPrimary: true };
     startTask(cluster.turn, callBatch(cluster, batch, cluster.ownCaller), (bytes) => {
       const reply = decodeTextReply(bytes);
       if (reply instanceof ReplyError && !DENIED.test(reply.message)) {
