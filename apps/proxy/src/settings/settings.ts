@@ -59,6 +59,11 @@ export function checkSettings(settings: ProxySettings): void {
   if (settings.availabilityZone && settings.reads === 'primary') {
     throw new SettingsError('availability-zone concerns reads from replicas: give --reads too');
   }
+  if (settings.keepPrefixes && !(settings.crossSlot && settings.prefixDatabases !== false)) {
+    throw new SettingsError(
+      'prefix-databases always emulates databases: give --cross-slot yes too',
+    );
+  }
   checkTlsSettings(settings);
 }
 
@@ -181,7 +186,7 @@ const rows: readonly Row<ProxySettings>[] = [
     help: "with --cross-slot, no: use the nodes' own databases; always: not even in a single shard (yes)",
     read(text, name) {
       const word = oneOf(name, text, ['yes', 'no', 'always']);
-      return { prefixDatabases: word === 'always' ? word : word === 'yes' };
+      return { prefixDatabases: word !== 'no', keepPrefixes: word === 'always' };
     },
   },
   {

@@ -35,10 +35,8 @@ const DEMANDS: ReadonlyMap<string, Demand> = new Map(
     availabilityZone: TEXT,
     splitWrites: SWITCH,
     crossSlot: SWITCH,
-    prefixDatabases: [
-      "true, false or 'always'",
-      (value) => value === 'always' || typeof value === 'boolean',
-    ],
+    prefixDatabases: SWITCH,
+    keepPrefixes: SWITCH,
     retrySeconds: TIME,
     nodeTimeoutSeconds: [
       'a number above 0',

@@ -26,11 +26,10 @@ export interface ProxyCoreSettings {
    * transaction is not atomic. It must not change while the proxy runs.
    */
   readonly crossSlot?: boolean;
-  /**
-   * With `crossSlot`: whether SELECT emulates databases 1 to 15, in place of those of the nodes. A cluster that is or was a single shard
-   * uses its own, unless this is `always`. It must not change while the proxy runs.
-   */
-  readonly prefixDatabases?: boolean | 'always';
+  /** With `crossSlot`: whether SELECT emulates databases 1 to 15, in place of those of the nodes. It must not change while the proxy runs. */
+  readonly prefixDatabases?: boolean;
+  /** Whether they are emulated also in a cluster that is or was a single shard. It must not change while the proxy runs. */
+  readonly keepPrefixes?: boolean;
   /** How long a command may wait while the cluster recovers. */
   readonly retrySeconds: number;
   /** How long a node may take for a reply. */
@@ -56,6 +55,7 @@ export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
   splitWrites: true,
   crossSlot: false,
   prefixDatabases: true,
+  keepPrefixes: false,
   retrySeconds: 20,
   nodeTimeoutSeconds: 15,
   maxClients: 10_000,

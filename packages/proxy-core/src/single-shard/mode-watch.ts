@@ -35,7 +35,7 @@ export class ModeWatch {
   readonly #cluster: Cluster;
   readonly #log: Log;
   readonly #allowsPrefixes: boolean;
-  /** With `prefix-databases always` the nodes are not asked. */
+  /** With `keepPrefixes` the nodes are not asked. */
   readonly #isFixed: boolean;
   #hasAnswer = false;
   #deniedMs = Number.NEGATIVE_INFINITY;
@@ -53,7 +53,7 @@ export class ModeWatch {
     this.#cluster = cluster;
     this.#log = log;
     this.#allowsPrefixes = allowsPrefixes(settings);
-    this.#isFixed = this.#allowsPrefixes && settings.prefixDatabases === 'always';
+    this.#isFixed = this.#allowsPrefixes && settings.keepPrefixes === true;
     if (this.#isFixed) this.current = WITH_PREFIXES;
     cluster.checkMode = () => this.#check();
   }

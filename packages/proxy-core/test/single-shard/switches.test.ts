@@ -90,7 +90,7 @@ it('refuses to hide or flush the keys of emulated databases, until the script of
   ]);
   expect(last(other, 'MULTI', 'FLUSHDB', 'EXEC')).toMatch(/^-EXECABORT /);
 
-  const settings = { crossSlot: true, prefixDatabases: 'always' } as const;
+  const settings = { crossSlot: true, keepPrefixes: true };
   const keeping = scene.connect(scene.cluster.startProxy({ settings }));
   expect(last(keeping, 'SELECT 1', 'GET a')).toBe('one');
 
