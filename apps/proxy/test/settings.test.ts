@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { SettingsError } from '../src/index.ts';
 import { parseCommandLine } from '../src/settings/command-line.ts';
+import { checkSettings } from '../src/settings/settings.ts';
 
 const noFile = (path: string): string => {
   throw new Error(`nothing should read ${path}`);
@@ -89,6 +90,13 @@ describe('the command line', () => {
     ['port=1', 'line 1: unknown setting port=1. Write the name and the value without ='],
   ])('names the way out of %j', (file, message) => {
     expect(() => parseCommandLine(['f'], () => file)).toThrow(message);
+  });
+
+  it('takes prefix-databases always only with cross-slot', () => {
+    const settings = parseCommandLine(['--cluster', 'a:1', '--prefix-databases', 'always'], noFile);
+    expect(settings).toMatchObject({ prefixDatabases: true, keepPrefixes: true });
+    expect(() => checkSettings(settings)).toThrow('give --cross-slot yes too');
+    expect(() => checkSettings({ ...settings, crossSlot: true })).not.toThrow();
   });
 
   it('names the line of the file', () => {
