@@ -521,6 +521,20 @@ const ROWS: readonly Row[] = [
     foundBy: ['A10', 'A11'],
     seedsMean: 4,
   },
+  {
+    name: 'keys-share-first-slot',
+    breaks: 'A command across slots looks for all its keys in the slot of the first one.',
+    edits: [
+      {
+        file: 'commands/src/data/context.ts',
+        find: 'keySlotOfRange(args.buffer, args.starts[i], args.ends[i])',
+        replace: 'keySlotOfRange(args.buffer, args.starts[1], args.ends[1])',
+      },
+    ],
+    options: { ...runs(), singleShard: true, nodes: 3, voters: 1, faultyMs: 1000 },
+    foundBy: ['N1'],
+    seedsMean: 1,
+  },
 ];
 
 export const DURABLE: readonly Mutant[] = ROWS.map((row) => ({

@@ -66,7 +66,7 @@ export class Accesses {
     for (const { key, access } of this.#byKey.values()) access.greeting = this.#greetingOf(key);
   }
 
-  /** The nodes have a Sentinel port. Connections that are opened from now on say that they follow MOVED. */
+  /** The nodes may have a Sentinel port. Connections that are opened from now on say that they follow MOVED. */
   askForMoved(): void {
     this.#asksForMoved = true;
     for (const { key, access } of this.#byKey.values()) access.greeting = this.#greetingOf(key);

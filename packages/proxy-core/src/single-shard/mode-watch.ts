@@ -160,6 +160,8 @@ export class ModeWatch {
     if (mode.isSingleShard !== this.current.isSingleShard) {
       this.#log.notice(`The cluster is ${mode.isSingleShard ? 'a' : 'no longer a'} single shard`);
     }
+    // The nodes of a single shard may get a Sentinel port at any restart.
+    if (mode.isSingleShard && mode !== this.current) this.#cluster.accesses.askForMoved();
     this.current = mode;
     for (const resume of this.#waiting) resume(null);
     this.#waiting.clear();
