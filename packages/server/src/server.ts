@@ -122,6 +122,7 @@ export class Server implements ServerParts {
       bySlot: isCluster,
       lua: () => this.processor.dataset.code,
       migrations: () => this.processor.moves.shardImports,
+      importState: () => this.processor.dataset.importState,
       path: () => this.path('dbfilename'),
       isTorn: () => this.replication.isTorn,
       savedHistory: () => this.replication.savedHistory(),

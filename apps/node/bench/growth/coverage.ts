@@ -23,7 +23,7 @@ const WITHOUT_TEMPLATE: Readonly<Record<string, string>> = {
     'acl|log commandlog|get commandlog|reset slowlog|get slowlog|reset',
   'it walks only the tables of the server or of the cluster': `
     acl|cat command|docs command|info command|list config|get config|set debug module|list latency|doctor latency|histogram
-    latency|latest latency|reset client|capa cluster|addslots cluster|addslotsrange cluster|automation cluster|cancelslotmigrations
+    latency|latest latency|reset client|capa cluster|addslots cluster|addslotsrange cluster|automation cluster|import cluster|cancelslotmigrations
     cluster|count-failure-reports cluster|delslots cluster|delslotsrange cluster|durable cluster|events cluster|getslotmigrations
     cluster|keyslot cluster|links cluster|nodes cluster|pauseslotmigrations cluster|replicas cluster|reset cluster|single-shard
     cluster|resumeslotmigrations cluster|shards cluster|slaves cluster|slot-stats cluster|slots`,

@@ -236,6 +236,15 @@ export const CLUSTER = [
       },
       help('5.0.0'),
       {
+        name: 'import',
+        arity: -3,
+        flags: 'write admin noscript no_multi',
+        since: '9.0.0',
+        summary: 'Carries the data of another server from slotmesh import to a primary',
+        complexity: 'O(N), N bytes',
+        arguments: [arg('word', 'string', { flags: 'multiple' })],
+      },
+      {
         name: 'info',
         arity: 2,
         flags: 'loading stale',

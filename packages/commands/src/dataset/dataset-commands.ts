@@ -6,6 +6,7 @@ import type { Arguments } from '@slotmesh/resp';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { Rebuilder } from '../data/registry/rebuilder.ts';
 import { STRING_BYTES_MAX } from '../data/registry/slices.ts';
+import { importRecordNote } from '../services/import-state.ts';
 import { BYTES_PER_ENTRY, DatasetWalk } from './dataset-walk.ts';
 import { importNote } from './import-notes.ts';
 import type { EntryBytes, KeptEntry } from './kept-entries.ts';
@@ -25,7 +26,7 @@ export interface DatasetCommandSink {
 
 export type DatasetCommandsOptions = Pick<
   DatasetWriterOptions,
-  'functions' | 'scripts' | 'slotImports' | 'memory'
+  'functions' | 'scripts' | 'slotImports' | 'importRecord' | 'memory'
 >;
 
 const NO_DATABASE = -1;
@@ -68,6 +69,7 @@ export class DatasetCommands {
     this.#collections = collections.withOwnReaders();
     const { functions = [], scripts = [], slotImports = [] } = options;
     const notes = slotImports.length > 0 ? [importNote(slotImports)] : [];
+    if (options.importRecord) notes.push(importRecordNote(options.importRecord));
     this.#commands = this.#head([...functions], [...scripts], notes);
     this.#walk = new DatasetWalk(
       types,

@@ -17,6 +17,7 @@ import {
 } from '@slotmesh/rdb';
 import { latin1 } from '../bytes/bytes.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
+import { IMPORT_RECORD_FIELD } from '../services/import-state.ts';
 import { type CodeLoad, collectCode } from './code-load.ts';
 import { CollectionLoader } from './collection-loader.ts';
 import { SCRIPT_AUX } from './data-format.ts';
@@ -43,6 +44,8 @@ export interface DatasetLoaderOptions {
   readonly code?: CodeLoad;
   /** Takes the atomic migrations that were under way to the shard which wrote the file. Only with `bySlot`. */
   readonly takeSlotImports?: (imports: readonly NamedSlots[]) => void;
+  /** Takes the record of an import that the file has. Only with `bySlot`. @internal */
+  readonly takeImportRecord?: (text: string) => void;
   /** What one value may cost; by default, whatever the keyspace can hold. */
   readonly limits?: Partial<RdbLimits>;
 }
@@ -67,7 +70,7 @@ type Store = (
 ) => boolean;
 
 /** Takes the entries of a file. Collections arrive in parts, so their keys are copied. */
-class FileEntries extends CollectionLoader implements RdbEntryVisitor {
+export class FileEntries extends CollectionLoader implements RdbEntryVisitor {
   readonly #store: Store;
   #head!: RdbEntryHead;
   #keyBytes: Uint8Array = new Uint8Array(KEY_BYTES);
@@ -228,6 +231,8 @@ export class DatasetLoader {
       this.#reader.end();
       if (this.#options.bySlot) this.#options.takeSlotImports?.(this.#imports);
       requireLibraries(this.#code.commit());
+      const record = this.aux.get(IMPORT_RECORD_FIELD) ?? '';
+      if (this.#options.bySlot) this.#options.takeImportRecord?.(record);
     });
   }
 
@@ -327,7 +332,13 @@ export class DatasetLoader {
     const { bySlot, nowMs, keepsExpired } = this.#options;
     const hasExpired = expireAtMs !== NO_EXPIRY && expireAtMs < nowMs;
     // Replicas may continue the history of this file. They keep the key until the primary has deleted it, and has sent them DEL.
-    if (hasExpired && !keepsExpired && !this.aux.has('repl-id')) {
+    // The source of an import decides that in the same way.
+    if (
+      hasExpired &&
+      !keepsExpired &&
+      !this.aux.has('repl-id') &&
+      !this.aux.has(IMPORT_RECORD_FIELD)
+    ) {
       this.#expiredCount++;
       return false;
     }

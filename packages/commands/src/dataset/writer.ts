@@ -14,6 +14,7 @@ import {
   Slicer,
   STRING_BYTES_MAX,
 } from '../data/registry/slices.ts';
+import { IMPORT_RECORD_FIELD } from '../services/import-state.ts';
 import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
 import { BYTES_PER_ENTRY, countKeys, DatasetWalk, entrySize } from './dataset-walk.ts';
 import { importField, type NamedSlots } from './import-fields.ts';
@@ -29,6 +30,8 @@ export interface DatasetWriterOptions {
   readonly scripts?: readonly string[];
   /** Atomic migrations to this shard that are under way. */
   readonly slotImports?: readonly NamedSlots[];
+  /** The record of an import; empty if there is none. @internal */
+  readonly importRecord?: string;
   /** `rdbchecksum`; true unless told otherwise. */
   readonly checksum?: boolean;
   /** Default: `redis`. */
@@ -104,6 +107,7 @@ export class DatasetWriter {
     this.#collections = collections.withOwnReaders();
     this.#format = format;
     for (const [name, value] of aux) this.#writer.aux(name, value);
+    if (options.importRecord) this.#writer.aux(IMPORT_RECORD_FIELD, options.importRecord);
     for (const [name, value] of slotImports.map(importField))
       this.#writer.aux(name, latin1Bytes(value));
     this.#slices = this.#codeSlices([...scripts], [...functions]);

@@ -206,7 +206,7 @@ export class Calls implements CommandCaller {
     if (session.isPrimaryLink) return 'keep';
     const { settings, availability } = this.#server;
     const { isReplica, standingExpiry } = availability;
-    const isImporting = settings.isImporting && !isReplica;
+    const isImporting = availability.isImporting && !isReplica;
     if (isImporting && (session.caller ?? session).isImportSource) return 'keep';
     const deletes = isReplica ? !settings.replicaReadOnly : isImporting;
     return deletes && (command.flags & CommandFlag.write) !== 0 ? 'delete' : standingExpiry;

@@ -6,6 +6,7 @@ import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { ElementExpiry } from '../data/context.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import type { SlotMoves } from '../migration/slot-moves.ts';
+import { type ImportState, importRecordNote } from '../services/import-state.ts';
 import { LocalExpiries } from '../services/local-expiries.ts';
 import { KeyEventClass } from '../services/notifications/key-events.ts';
 import { Sink } from '../services/propagation/change-feed.ts';
@@ -68,9 +69,15 @@ export class Dataset implements ElementExpiry {
     return this.#server.scripts;
   }
 
+  /** Files hold its record beside the keys too. */
+  get importState(): ImportState {
+    return this.#server.importState;
+  }
+
   readSettings(): void {
     const { keyspace, settings } = this.#server;
-    keyspace.memoryLimit = settings.memory;
+    const keepsKeys = settings.memory.keepsKeys || this.#server.importState.isActive;
+    keyspace.memoryLimit = { ...settings.memory, keepsKeys };
     Object.assign(this.collections.limits, settings.collections);
     this.limitsMemory = settings.memory.maxMemoryBytes > 0;
   }
@@ -79,6 +86,8 @@ export class Dataset implements ElementExpiry {
   empty(): void {
     const { keyspace, keyEvents, moves, tracking } = this.#server;
     this.#server.stopScript('ERR the script was ended, because all data are replaced');
+    this.importState.closeTransfers();
+    this.importState.set('');
     for (const database of keyspace.databases) database.clear();
     keyEvents.flushed(-1);
     moves.shardImports.replace([]);
@@ -88,10 +97,12 @@ export class Dataset implements ElementExpiry {
   /** As {@link empty}, but no other data follow, so the append-only file gets FLUSHALL. */
   discard(): void {
     const { feed, propagation, moves, callDepth } = this.#server;
+    const hadImport = this.importState.text !== '';
     moves.shardImports.abandon();
     this.empty();
     if (!feed.isActive) return;
     propagation.add(0, new CommandBuffer().begin('FLUSHALL'), false, Sink.file);
+    if (hadImport) propagation.add(0, importRecordNote(''), false, Sink.file);
     if (callDepth === 0) propagation.end();
   }
 

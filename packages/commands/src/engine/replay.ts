@@ -59,6 +59,7 @@ const CHANGES = CommandFlag.write | CommandFlag.script;
 /** They matter although they lack the flag `write`. */
 const ALSO_RUN: ReadonlySet<string> = new Set([
   'select',
+  'echo',
   'pfcount',
   'script|load',
   'script|flush',

@@ -70,6 +70,7 @@ export class ServerState extends Services {
     if (availability.isReplica !== wasReplica) {
       propagation.reset(Sink.replicas);
       this.moves.roleChanged();
+      this.importState.closeTransfers();
       if (availability.isReplica) this.stopScript(ENDED_BY_ROLE);
     }
     // A FAILOVER may still be aborted, so blocked clients wait for its outcome.

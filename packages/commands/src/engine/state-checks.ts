@@ -19,6 +19,13 @@ import type { ServerState } from './server-state.ts';
 
 const FOUNDING = 'CLUSTERDOWN The cluster is being founded';
 
+const IMPORTING = 'LOADING The cluster is importing its data, and serves keys after the cut-over';
+
+/** The import itself, and function libraries, which the tool and other nodes load with ordinary commands. */
+function isPartOfImport({ fullName }: Command): boolean {
+  return fullName === 'cluster|import' || fullName.startsWith('function|');
+}
+
 function touchesKeys({ keys, flags }: Command): boolean {
   return keys.length > 0 || (flags & CommandFlag.write) !== 0;
 }
@@ -55,6 +62,7 @@ export function writeRefusal(
   if (isUnsaved && isTold && settings.stopsWritesUnsaved && !isReplica) return NOT_SAVED;
   if (fileFailure !== null && isTold) return notAppended(fileFailure);
   if (!writes) return null;
+  if (server.importState.isActive && !isPartOfImport(command)) return IMPORTING;
   if (availability.isReadOnly) return READ_ONLY_DATA;
   if (!isReplica && (replication?.goodReplicaCount ?? 0) < settings.replicasToWrite) {
     return NO_REPLICAS;
@@ -80,6 +88,10 @@ export function stateRefusal(
   const isStarting = server.availability.isLoading || server.availability.isComparing;
   if (isStarting && lacks(session, command, CommandFlag.loading)) return LOADING;
   if (server.availability.isFounding && touchesKeys(command)) return FOUNDING;
+  // The tool reads the keys to compare them.
+  if (server.importState.isActive && command.keys.length > 0 && !session.isImportSource) {
+    return IMPORTING;
+  }
   return server.durableReplies?.refusal(command) ?? null;
 }
 

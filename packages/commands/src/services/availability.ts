@@ -11,6 +11,7 @@ import {
 } from '../ports/replication-port.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Pause } from './blocking/pause.ts';
+import type { ImportState } from './import-state.ts';
 import type { KeyEvents } from './notifications/key-events.ts';
 import type { ChangeFeed } from './propagation/change-feed.ts';
 import type { DurableReplies } from './propagation/durable-replies.ts';
@@ -28,6 +29,7 @@ interface AvailabilityParts {
   readonly propagation: Propagation;
   readonly keyEvents: KeyEvents;
   readonly pause: Pause;
+  readonly importState: ImportState;
 }
 
 export class Availability {
@@ -86,6 +88,7 @@ export class Availability {
       this.isLoading ||
       this.isComparing ||
       this.isFounding ||
+      this.#server.importState.isActive ||
       this.isUnsaved ||
       this.isReadOnly ||
       this.fileFailure !== null ||
@@ -95,8 +98,8 @@ export class Availability {
 
   /** To be called when the settings or the pause have changed. */
   updateExpiry(): void {
-    const { settings, pause, keyspace } = this.#server;
-    const deletes = !this.isReplica && !settings.isImporting && pause.mode === null;
+    const { pause, keyspace } = this.#server;
+    const deletes = !this.isReplica && !this.isImporting && pause.mode === null;
     if (this.replaySession !== null) this.standingExpiry = 'keep';
     else this.standingExpiry = deletes ? 'delete' : 'hide';
     keyspace.expiredKeys = this.standingExpiry;
@@ -139,6 +142,11 @@ export class Availability {
   }
 
   // ---- views of the state ----------------------------------------------------------------------------------------
+
+  /** Another server decides when keys expire: in `import-mode`, and during `slotmesh import`. */
+  get isImporting(): boolean {
+    return this.#server.settings.isImporting || this.#server.importState.isActive;
+  }
 
   get replicationFacts(): ReplicationFacts {
     return this.#server.replication?.facts() ?? NO_REPLICATION_FACTS;

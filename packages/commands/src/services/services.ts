@@ -18,6 +18,7 @@ import { Availability } from './availability.ts';
 import { Pause } from './blocking/pause.ts';
 import { WaitingClients } from './blocking/waiting-clients.ts';
 import { CommandNames } from './command-names.ts';
+import { ImportState } from './import-state.ts';
 import { KeyEvents } from './notifications/key-events.ts';
 import { Pushes } from './notifications/pushes.ts';
 import { PubSub } from './notifications/subscriptions.ts';
@@ -35,7 +36,7 @@ import { OutsideCounters } from './statistics/outside-counts.ts';
 import type { SlotStats } from './statistics/slot-stats.ts';
 import { ServerStats } from './statistics/stats.ts';
 
-export class Services {
+export abstract class Services {
   readonly ports: Ports;
   /** Finds commands by the names that clients use. */
   readonly table: CommandTable;
@@ -49,6 +50,7 @@ export class Services {
   readonly databases: Database[];
   readonly settings: Settings = new Settings();
   readonly availability: Availability = new Availability(this);
+  readonly importState: ImportState = new ImportState(() => this.readSettings());
   readonly replication: ReplicationPort | null;
   readonly appendOnly: AppendOnlyPort | null;
   /** Null without {@link appendOnly}. */
@@ -110,6 +112,9 @@ export class Services {
     this.tracking = new Tracking(this.clients, this.pushes, this);
     this.keyEvents = new KeyEvents(this);
   }
+
+  /** The configuration has changed, or an import has begun or ended. */
+  abstract readSettings(): void;
 
   // ---- published messages ----------------------------------------------------------------------------------------
 

@@ -6,6 +6,24 @@ export { addressText } from '../coordinator/cluster-access.ts';
 export { crossingsOf, crossingsText } from '../operator/admin/single-shard.ts';
 export { isSingleShard } from '../operator/admin/survey.ts';
 export {
+  compareLibraries,
+  LIST_LIBRARIES,
+  type Libraries,
+  librariesOf,
+} from '../coordinator/libraries.ts';
+export { databasesOf, keyCountOf } from '../coordinator/replies.ts';
+export { type FileKey, fileKeys } from '../import/file-keys.ts';
+export {
+  formatImportRecord,
+  IMPORT_FAILED,
+  IMPORT_POSITION,
+  type ImportPart,
+  type ImportPosition,
+  type ImportRecord,
+  parseImportRecord,
+} from '../import/record.ts';
+export { ValueDigest } from '../import/value-digest.ts';
+export {
   type Caller,
   type Census,
   type Contact,
@@ -29,3 +47,5 @@ export {
   shapeProblem,
 } from '../operator/automation/record.ts';
 export { type Round, Steward, type StewardOptions } from '../operator/automation/steward.ts';
+export { RdbCensus } from '../operator/backup/rdb-census.ts';
+export { SyncAnswer } from '../operator/backup/sync-answer.ts';

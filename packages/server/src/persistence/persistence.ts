@@ -54,6 +54,7 @@ export interface PersistenceParts {
   readonly lua: () => LuaCode;
   /** Files name the migrations whose keys they have. */
   readonly migrations: () => Pick<CommandProcessor['moves']['shardImports'], 'list' | 'replace'>;
+  readonly importState: () => CommandProcessor['dataset']['importState'];
   /** The data file, absolute; '' = none. */
   readonly path: () => string;
   /** The replication history that a snapshot taken now belongs to. */
@@ -153,6 +154,7 @@ export class Persistence implements PersistencePort {
       nowMs: clocks.wallMs(),
       code: lua().loadCode(),
       takeSlotImports: (imports) => this.#parts.migrations().replace(imports),
+      takeImportRecord: (text) => this.#parts.importState().set(text),
     });
     return this.#loader;
   }
@@ -313,6 +315,7 @@ export class Persistence implements PersistencePort {
       functions: lua().libraryCodes,
       scripts: lua().scriptCodes,
       slotImports: migrations().list(),
+      importRecord: this.#parts.importState().text,
       memory: keyspace.snapshotMemory,
     });
     return this.#bound.watch(REWRITE, commands);
@@ -328,6 +331,7 @@ export class Persistence implements PersistencePort {
       functions: content.functions ? lua().libraryCodes : [],
       scripts: content.data ? lua().scriptCodes : [],
       slotImports: this.#parts.migrations().list(),
+      importRecord: this.#parts.importState().text,
       format: content.format,
       compression: config.isOn('rdbcompression'),
       checksum,

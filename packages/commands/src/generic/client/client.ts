@@ -152,7 +152,7 @@ export function clientImportSourceCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  if (context.server.settings.isImporting || isWord(args, 2, 'OFF')) {
+  if (context.server.availability.isImporting || isWord(args, 2, 'OFF')) {
     setSwitch(context, args, reply, 'isImportSource');
   } else context.error('ERR Server is not in import mode');
 }

@@ -28,7 +28,12 @@ export function pingCommand(context: CommandContext, args: Arguments, reply: Rep
   }
 }
 
-export function echoCommand(_context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function echoCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  const { session, server } = context;
+  // The record of an import comes from the primary, and goes on to the append-only file.
+  if (session.isPrimaryLink && server.ports.cluster !== null) {
+    context.dirty = server.importState.readNote(args);
+  }
   reply.bulk(args.buffer, args.starts[1], args.ends[1]);
 }
 

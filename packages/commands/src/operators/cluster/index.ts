@@ -40,6 +40,7 @@ import {
 } from './cluster-views.ts';
 import { clusterDurableCommand } from './durable.ts';
 import { clusterEventsCommand } from './events.ts';
+import { clusterImportCommand } from './import/import.ts';
 import { clusterSetslotCommand } from './set-slot.ts';
 import { clusterSingleShardCommand } from './single-shard.ts';
 import {
@@ -60,6 +61,7 @@ export const CLUSTER: FamilyHandlers<'cluster'> = {
   'cluster|addslots': clusterAddslotsCommand,
   'cluster|addslotsrange': clusterAddslotsrangeCommand,
   'cluster|automation': clusterAutomationCommand,
+  'cluster|import': clusterImportCommand,
   'cluster|bumpepoch': clusterBumpepochCommand,
   'cluster|cancelslotmigrations': clusterCancelslotmigrationsCommand,
   'cluster|count-failure-reports': clusterCountFailureReportsCommand,

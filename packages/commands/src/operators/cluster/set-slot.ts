@@ -12,6 +12,7 @@ import type { CommandContext } from '../../engine/context.ts';
 import type { ClusterPort } from '../../ports/cluster-port.ts';
 import { order } from './cluster.ts';
 import { inCluster } from './cluster-views.ts';
+import { DURING_IMPORT } from './slot-migrations.ts';
 
 const UNKNOWN_ACTION =
   'ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP';
@@ -65,6 +66,7 @@ function watchImport(cluster: ClusterPort, change: SetSlot): () => string | null
 /** Two migrations of one slot would each take a part of its keys. Valkey refuses every SETSLOT then; here a slot can still be closed. */
 function atomicObstacle({ server }: CommandContext, { state }: SetSlot): string | null {
   if (state !== 'importing' && state !== 'migrating') return null;
+  if (server.importState.isActive) return `ERR ${DURING_IMPORT}`;
   if (!server.moves.slotImports.isEmpty) return 'ERR Slot import in progress.';
   return (server.ports.exports?.slots.count ?? 0) > 0 ? 'ERR Slot export in progress.' : null;
 }

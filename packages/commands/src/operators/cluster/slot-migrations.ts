@@ -69,7 +69,11 @@ export function answeringRefusals(context: CommandContext, act: () => void): voi
 }
 
 /** Why slots cannot migrate to or from this node at all; null = they can. */
-export function refusalOfMigrations({ topology, singleShard }: ClusterPort): string | null {
+export function refusalOfMigrations(
+  { topology, singleShard }: ClusterPort,
+  { server }: CommandContext,
+): string | null {
+  if (server.importState.isActive) return DURING_IMPORT;
   if (topology.isReplica(topology.self)) {
     return 'Slot migration can only be used on primary nodes.';
   }
@@ -77,6 +81,8 @@ export function refusalOfMigrations({ topology, singleShard }: ClusterPort): str
   if (topology.importingSlots.size > 0) return 'Slots are being manually imported';
   return topology.migratingSlots.size > 0 ? 'Slots are being manually migrated' : null;
 }
+
+export const DURING_IMPORT = 'Slots cannot move before the cut-over of the import';
 
 interface Move {
   readonly slots: SlotSet;
@@ -91,7 +97,8 @@ export const clusterMigrateslotsCommand: CommandHandler = inCluster(
       return;
     }
     answeringRefusals(context, () => {
-      const refusal = cluster.automation?.refusal(context.session) ?? refusalOfMigrations(cluster);
+      const refusal =
+        cluster.automation?.refusal(context.session) ?? refusalOfMigrations(cluster, context);
       if (refusal !== null) throw new SlotArgumentError(refusal);
       // All or nothing.
       for (const { slots, targetId } of movesOf(cluster, exports, args)) {

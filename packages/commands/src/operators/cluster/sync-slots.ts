@@ -136,7 +136,7 @@ function establish(
   const { topology } = cluster;
   const { databases } = context.server;
   const { slotImports, importLog } = context.server.moves;
-  const refusal = refusalOfMigrations(cluster);
+  const refusal = refusalOfMigrations(cluster, context);
   if (refusal !== null && topology.isReplica(topology.self)) throw new SlotArgumentError(refusal);
   if (slots === null || name === '') throw new SlotArgumentError(SYNTAX_ERROR);
   if (format !== 'KEYS') throw new SlotArgumentError(OTHER_FORMAT);

@@ -24,7 +24,10 @@ export function slotmeshSection({ server }: InfoSource): InfoFields {
   return cluster === null ? fields : [...fields, ...clusterFields(server, cluster)];
 }
 
-function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): InfoFields {
+function clusterFields(
+  { ports, moves, importState }: ServerState,
+  cluster: ClusterPort,
+): InfoFields {
   const { topology, saveError = null, holdsLease = null } = cluster;
   const { self, migratingSlots, importingSlots } = topology;
   const fields: InfoField[] = [
@@ -35,8 +38,10 @@ function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): Inf
     ['migrations_import', migrationFields(moves.slotImports.list())],
     ['config_save_failing', saveError === null ? 0 : 1],
     ['single_shard', cluster.singleShard?.isOn ? 1 : 0],
+    ['import_active', importState.isActive ? 1 : 0],
   ];
   if (cluster.singleShard?.hasDatabases) fields.push(['single_shard_databases', 1]);
+  if (importState.text !== '') fields.push(['import_record', importState.text]);
   const { machine } = topology.labelsOf(self);
   if (machine) fields.push(['machine_name', machine]);
   if (holdsLease !== null) fields.push(['write_lease_held', holdsLease ? 1 : 0]);

@@ -9,6 +9,8 @@ const HEADER_BYTES_MAX = 1024;
 export class SyncAnswer {
   /** The error that the primary has sent in place of a file. */
   refusal: string | null = null;
+  /** The bytes of the last chunk that follow a file with a length. */
+  rest: Uint8Array = new Uint8Array(0);
   readonly #write: (bytes: Uint8Array) => void;
   #header = '';
   /** The mark that ends the file, or the number of its missing bytes. Null while the header is incomplete. */
@@ -37,6 +39,7 @@ export class SyncAnswer {
     if (typeof this.#end === 'string') return this.#pushUntilMark(body, this.#end);
     const part = body.subarray(0, this.#end);
     this.#write(part);
+    this.rest = body.subarray(part.length);
     this.#end -= part.length;
     return this.#end === 0;
   }

@@ -1,0 +1,139 @@
+// Hot path (per key of an import); bench in apps/cluster/bench/import.bench.ts. Loads the RDB file of a source into a primary that is running.
+// Replicas and the append-only file get an ordinary command for each key, so they may begin a copy of their own at any time.
+
+import { BufferCell } from '@slotmesh/collections';
+import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
+import { ArenaFullError, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
+import { type RdbEntryHead, RdbError, type RdbEvent, RdbReader } from '@slotmesh/rdb';
+import { CommandBuffer } from '../../../bytes/command-buffer.ts';
+import { DATABASE_FULL } from '../../../data/errors.ts';
+import { Rebuilder } from '../../../data/registry/rebuilder.ts';
+import { DatasetError, keyRefusal, refuseModuleData } from '../../../dataset/errors.ts';
+import { DATASET_LIMITS } from '../../../dataset/limits.ts';
+import { FileEntries } from '../../../dataset/loader.ts';
+import type { ServerState } from '../../../engine/server-state.ts';
+import type { ImportTransfer } from '../../../services/import-state.ts';
+import { failure } from './errors.ts';
+
+export class SnapshotImport implements ImportTransfer {
+  receivedBytes = 0;
+  readonly #server: ServerState;
+  readonly #slots: SlotSet;
+  readonly #entries: FileEntries;
+  readonly #reader: RdbReader;
+  readonly #command = new CommandBuffer();
+  readonly #cell = new BufferCell();
+  #latestSlot = 0;
+
+  /** Keys of other slots are left out. */
+  constructor(server: ServerState, slots: SlotSet) {
+    this.#server = server;
+    this.#slots = slots;
+    this.#entries = new FileEntries(
+      server.types,
+      server.keyspace.collections,
+      (head, kind, bytes, start, end) => this.#store(head, kind, bytes, start, end),
+    );
+    this.#reader = new RdbReader({
+      limits: DATASET_LIMITS,
+      collections: this.#entries,
+      isSliced: true,
+    });
+  }
+
+  get isDone(): boolean {
+    return this.#reader.isDone;
+  }
+
+  /** @throws ImportRefusal */
+  push(chunk: Uint8Array): void {
+    const reader = this.#reader;
+    this.receivedBytes += chunk.length;
+    try {
+      reader.push(chunk);
+      do {
+        for (let event = reader.next(); event !== null; event = reader.next()) this.#take(event);
+      } while (reader.isPaused);
+    } catch (error) {
+      if (error instanceof ArenaFullError) throw failure(DATABASE_FULL);
+      throw error instanceof RdbError || error instanceof DatasetError
+        ? failure(error.message)
+        : error;
+    }
+  }
+
+  close(): void {
+    this.#entries.discard();
+  }
+
+  /** The tool copies the function libraries, because a cluster may keep them equal on all nodes. */
+  #take(event: RdbEvent): void {
+    if (event.kind === 'moduleAux') refuseModuleData(event);
+    if (event.kind === 'slotImport') throw failure('slots were moving to the source');
+    if (event.kind !== 'entry') return;
+    const { value } = event;
+    const entries = this.#entries;
+    if (value.type !== 'module' || !entries.module(value)) {
+      throw keyRefusal('UNSUPPORTED_VALUE', event, value.type, entries.lack);
+    }
+    const { extension } = entries.types.of(entries.kind);
+    const refusal = extension && this.#server.replication?.admitExtension?.(extension, false);
+    if (refusal) throw failure(refusal);
+    entries.key(event);
+    entries.end();
+  }
+
+  /** Expired keys are stored too, because the stream may renew them. */
+  #store(
+    head: RdbEntryHead,
+    kind: ValueKind,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): boolean {
+    const { keyBytes, keyStart, keyEnd, expireAtMs } = head;
+    const { databases, types, feed } = this.#server;
+    const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
+    if (!this.#slots.has(slot)) return false;
+    const database = databases[head.database];
+    if (database === undefined) throw keyRefusal('NO_SUCH_DATABASE', head, types.names[kind]);
+    if (database.countInSlot(slot) === 0) {
+      database.presizeSlot?.(slot, database.countInSlot(this.#latestSlot));
+    }
+    this.#latestSlot = slot;
+    if (kind === ValueKind.string) {
+      database.setValue(slot, keyBytes, keyStart, keyEnd, bytes, start, end, expireAtMs);
+    } else {
+      database.setCollection(slot, keyBytes, keyStart, keyEnd, kind, bytes, start, end, expireAtMs);
+      this.#entries.release();
+    }
+    if (!feed.isActive) return true;
+    this.#cell.show(bytes, start, end);
+    this.#propagate(head, kind);
+    return true;
+  }
+
+  #propagate(head: RdbEntryHead, kind: ValueKind): void {
+    const { database, keyBytes, keyStart, keyEnd, expireAtMs } = head;
+    const { propagation, payloads, types, keyspace } = this.#server;
+    const cell = this.#cell;
+    // Commands refuse a time before 1970.
+    const timeMs = expireAtMs === NO_EXPIRY ? 0 : expireAtMs > 0 ? expireAtMs : 1;
+    const command = this.#command.begin(kind === ValueKind.string ? 'SET' : 'RESTORE');
+    command.bytes(keyBytes, keyStart, keyEnd);
+    if (kind === ValueKind.string) {
+      command.bytes(cell.bytes, cell.start, cell.end);
+      if (timeMs !== 0) command.word('PXAT').integer(timeMs);
+    } else {
+      const payload = payloads.dump(kind, cell, 'redis7');
+      command.integer(timeMs).bytes(payload, 0, payload.length).word('REPLACE').word('ABSTTL');
+    }
+    propagation.add(database, command, false);
+    const { expiringElements } = types.of(kind);
+    if (expiringElements === undefined) return;
+    const out = new Rebuilder(keyBytes.subarray(keyStart, keyEnd));
+    for (const times of expiringElements.timeCommands(cell, out, keyspace.collections)) {
+      propagation.add(database, times, false);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+// The record of `slotmesh import` on this node. It belongs to the data: replicas, RDB files and the append-only file have it at the same
+// point as the keys that it describes. So a successor or a restarted node knows exactly where the import has to continue.
+
+import { type ImportRecord, parseImportRecord } from '@slotmesh/migration/internal';
+import type { Arguments } from '@slotmesh/resp';
+import { latin1Of } from '../bytes/bytes.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
+
+/** The auxiliary field of an RDB file, and the first word of a note. */
+export const IMPORT_RECORD_FIELD = 'slotmesh-import';
+const NOTE_HEAD = `${IMPORT_RECORD_FIELD} `;
+
+/** A snapshot or a stream that is arriving. */
+export interface ImportTransfer {
+  close(): void;
+}
+
+export class ImportState {
+  /** Empty if there is no record. */
+  text = '';
+  /** Null also if this release cannot read the text. */
+  record: ImportRecord | null = null;
+  /** The data are incomplete: clients get no key, and no key expires or is evicted. */
+  isActive = false;
+  /** By the number of their part. They are in the memory of the primary only. */
+  readonly transfers: Map<number, ImportTransfer> = new Map();
+  readonly #activeChanged: () => void;
+
+  constructor(activeChanged: () => void) {
+    this.#activeChanged = activeChanged;
+  }
+
+  set(text: string): void {
+    const wasActive = this.isActive;
+    this.text = text;
+    this.record = text === '' ? null : parseImportRecord(text);
+    this.isActive = text !== '' && this.record?.state !== 'done';
+    if (this.isActive !== wasActive) this.#activeChanged();
+  }
+
+  /** Takes the record if the message of this ECHO is a note. Returns whether it is one. */
+  readNote(args: Arguments): boolean {
+    const message = latin1Of(args, 1);
+    if (!message.startsWith(NOTE_HEAD)) return false;
+    this.set(message.slice(NOTE_HEAD.length));
+    return true;
+  }
+
+  closeTransfer(part: number): void {
+    this.transfers.get(part)?.close();
+    this.transfers.delete(part);
+  }
+
+  closeTransfers(): void {
+    for (const part of this.transfers.keys()) this.closeTransfer(part);
+  }
+}
+
+/** The record as a command for replicas and the append-only file. It is an ECHO, because every other server skips that. */
+export function importRecordNote(text: string): Arguments {
+  return new CommandBuffer().begin('ECHO').word(NOTE_HEAD + text);
+}
