@@ -15,6 +15,9 @@ import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf } from './health-report.ts';
+import { ImportError, Stopped } from './import/errors.ts';
+import { Import } from './import/import.ts';
+import type { ImportCommand } from './import/options.ts';
 import { parseToolOptions, type ToolCommand, type ToolOptions } from './options.ts';
 import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -66,6 +69,7 @@ export async function execute(
 
 async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
   const { command, coordinator } = options;
+  if (command.name === 'import') return importData(options, command, output);
   const runner = new TaskRunner(loginCommands(coordinator.credentials ?? {}), options.tls);
   const admin = new ClusterAdmin({
     ...coordinator,
@@ -143,6 +147,49 @@ async function operate(
   }
 }
 
+/** A timer of Node.js with a longer delay fires at once. */
+const DELAY_MS_MAX = 2 ** 31 - 1;
+const AFTER_IMPORT = 'The same command continues the import, and --abort deletes it.';
+
+async function importData(
+  options: ToolOptions,
+  command: ImportCommand,
+  output: ToolOutput,
+): Promise<number> {
+  const { seeds, credentials, timeLimitMs = DELAY_MS_MAX } = options.coordinator;
+  const job = new Import(command, { address: seeds[0], credentials, tls: options.tls }, output);
+  const controller = new AbortController();
+  const stop = (): void => {
+    if (controller.signal.aborted) process.exit(INTERRUPTED);
+    controller.abort(new Stopped());
+  };
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    const { lines, start } = await job.plan();
+    output.plan({ lines, steps: [] });
+    if (start === null || options.isDryRun) return DONE;
+    if (!options.isConfirmed && !(await confirm(options.isJson))) return STOPPED;
+    process.on('SIGINT', stop).on('SIGTERM', stop);
+    if (timeLimitMs < DELAY_MS_MAX) {
+      timer = setTimeout(() => controller.abort(new Stopped('timeLimit')), timeLimitMs);
+    }
+    const { text, ...facts } = await start(controller.signal).catch((error: unknown) => {
+      if (!(error instanceof Stopped)) output.note(`The import is unfinished. ${AFTER_IMPORT}`);
+      throw error;
+    });
+    output.ended(`Done. ${text}.`, { outcome: 'done', ...facts });
+    return DONE;
+  } catch (error) {
+    if (!(error instanceof Stopped)) throw error;
+    output.ended(`Stopped before the end. ${AFTER_IMPORT}`, { outcome: error.outcome });
+    return STOPPED;
+  } finally {
+    clearTimeout(timer);
+    process.off('SIGINT', stop).off('SIGTERM', stop);
+    job.close();
+  }
+}
+
 async function confirm(isJson: boolean): Promise<boolean> {
   if (isJson || !process.stdin.isTTY) {
     throw new UsageError('nobody can be asked here: add --yes or --dry-run');
@@ -165,6 +212,7 @@ function report(error: unknown, output: ToolOutput): number {
     error instanceof PlanError ||
     error instanceof MigrationError ||
     error instanceof AdminError ||
+    error instanceof ImportError ||
     error instanceof BackupDirectoryError;
   if (!isKnown) throw error;
   const open = error instanceof MigrationError ? error.openSlots : null;

@@ -21,10 +21,12 @@ import type {
 import type { Login } from '@slotmesh/resp';
 import { BackupDirectory } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
+import { IMPORT_FLAGS, type ImportCommand, readImport } from './import/options.ts';
 import { resolveNodeName } from './node-name.ts';
 
 export type ToolCommand =
   | AdminCommand
+  | ImportCommand
   | ({ readonly name: 'check'; readonly isPlacementStrict: boolean } & HealthOptions)
   | {
       readonly name: 'call';
@@ -73,14 +75,15 @@ const FLAGS = {
   'replace-keys': SWITCH,
 } as const;
 
-type Flag = keyof typeof FLAGS;
-type Values = FlagValues<typeof FLAGS & typeof CONNECTION_FLAGS>;
+type Flag = keyof typeof FLAGS | keyof typeof IMPORT_FLAGS;
+type Values = FlagValues<typeof FLAGS & typeof IMPORT_FLAGS & typeof CONNECTION_FLAGS>;
 
 interface CommandLine {
   readonly values: Values;
   readonly addresses: readonly Address[];
   /** The words after the addresses. */
   readonly operands: readonly string[];
+  readonly environment: NodeJS.ProcessEnv;
 }
 
 interface CommandForm {
@@ -169,6 +172,13 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
   ['call', { flags: ['only'], operandsMax: Infinity, isUnasked: true, read: readCall }],
   ['backup', { flags: [], operandsMax: 1, isUnasked: true, read: folderReader('backup') }],
   ['restore', { flags: ['replace-keys'], operandsMax: 1, read: folderReader('restore') }],
+  [
+    'import',
+    {
+      flags: ['from', ...(Object.keys(IMPORT_FLAGS) as Flag[])],
+      read: ({ values, environment }) => readImport(values, environment),
+    },
+  ],
 ]);
 
 export interface ToolOptions {
@@ -204,7 +214,7 @@ export async function parseToolOptions(
   if (login.database) throw new UsageError(`${name} concerns whole nodes: leave out the database`);
   const seconds = numberOf(values, 'time-limit');
   return {
-    command: await form.read({ values, operands, addresses }),
+    command: await form.read({ values, operands, addresses, environment }),
     isDryRun: values['dry-run'] ?? false,
     isConfirmed: (values.yes || form.isUnasked) ?? false,
     isJson: values.json ?? false,
@@ -230,7 +240,11 @@ function parse(args: readonly string[]): { values: Values; positionals: string[]
   const isNumber = (word: string, i: number) =>
     /^-(\d|inf$)/.test(word) && !/^--?[a-z]/.test(args[i - 1] ?? '');
   const masked = args.map((word, i) => (isNumber(word, i) ? MASK + word : word));
-  const { values, positionals } = parseFlags(masked, { ...CONNECTION_FLAGS, ...FLAGS });
+  const { values, positionals } = parseFlags(masked, {
+    ...CONNECTION_FLAGS,
+    ...FLAGS,
+    ...IMPORT_FLAGS,
+  });
   return { values, positionals: positionals.map((word) => word.replace(MASK, '')) };
 }
 

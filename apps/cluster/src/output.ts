@@ -29,6 +29,10 @@ export interface ToolOutput {
   reply(node: SurveyedNode, reply: ClusterReply): void;
   progress(progress: MigrationProgress): void;
   result(result: MigrationResult): void;
+  /** The progress of an import, as a text and as facts. It is dropped if the last one is recent. */
+  status(text: string, facts: object): void;
+  /** The end of an import. */
+  ended(text: string, facts: object): void;
   /** A remark, such as what Ctrl-C does. */
   note(text: string): void;
   error(code: string, message: string): void;
@@ -41,6 +45,16 @@ export function reporter(output: ToolOutput): (progress: MigrationProgress) => v
     if (progress.elapsedMs < nextMs) return;
     nextMs = progress.elapsedMs + output.intervalMs;
     output.progress(progress);
+  };
+}
+
+/** Returns a function that is true at most once in an interval. */
+function pacer(): (intervalMs: number) => boolean {
+  let nextMs = 0;
+  return (intervalMs) => {
+    if (performance.now() < nextMs) return false;
+    nextMs = performance.now() + intervalMs;
+    return true;
   };
 }
 
@@ -61,6 +75,7 @@ export class TextOutput implements ToolOutput {
   readonly #errors: OutputStream;
   /** Whether the terminal shows a line that will be rewritten. */
   #hasOpenLine = false;
+  readonly #isStatusDue = pacer();
 
   constructor(out: OutputStream, errors: OutputStream) {
     this.#out = out;
@@ -86,8 +101,20 @@ export class TextOutput implements ToolOutput {
   }
 
   progress(progress: MigrationProgress): void {
+    this.#progressLine(progressText(progress, this.isCopying));
+  }
+
+  status(text: string): void {
+    if (this.#isStatusDue(this.intervalMs)) this.#progressLine(text);
+  }
+
+  ended(text: string): void {
+    this.#line(this.#out, text);
+  }
+
+  #progressLine(line: string): void {
     const { isTTY = false, columns = 80 } = this.#out;
-    const text = printable(progressText(progress, this.isCopying));
+    const text = printable(line);
     // A line that wraps could not be rewritten.
     this.#out.write(isTTY ? `${CLEAR_LINE}${text.slice(0, columns - 1)}` : `${text}\n`);
     this.#hasOpenLine = isTTY;
@@ -120,6 +147,7 @@ export class JsonOutput implements ToolOutput {
   readonly intervalMs = 1000;
   isCopying = false;
   readonly #out: OutputStream;
+  readonly #isStatusDue = pacer();
 
   constructor(out: OutputStream) {
     this.#out = out;
@@ -148,6 +176,14 @@ export class JsonOutput implements ToolOutput {
 
   result({ outcome, progress }: MigrationResult): void {
     this.#write('result', { outcome, ...progress });
+  }
+
+  status(_text: string, facts: object): void {
+    if (this.#isStatusDue(this.intervalMs)) this.#write('progress', facts);
+  }
+
+  ended(_text: string, facts: object): void {
+    this.#write('result', facts);
   }
 
   note(text: string): void {

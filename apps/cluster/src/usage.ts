@@ -155,6 +155,20 @@ const COMMANDS: readonly CommandHelp[] = [
     options: `
   --replace-keys             also into a cluster with keys; overwrites those that the backup has`,
   },
+  {
+    name: 'import',
+    operands: 'ADDRESS --from SOURCE [--cut-over | --abort]',
+    summary: 'Copies a running server, a cluster or an RDB file into an empty slotmesh cluster.',
+    example: '127.0.0.1:7000 --from redis://old:6379 --cut-over',
+    options: `
+  --from SOURCE              a URL or host:port, which is followed until Ctrl-C; or an RDB file
+  --cut-over                 compares all keys, stops the source's writes, and lets the cluster serve
+  --abort                    deletes an unfinished import; with --from it also lifts the source's fence
+  --from-user NAME           the login at the source, if its URL has none
+  --from-pass-file PATH      its password, which may also be in SLOTMESH_FROM_AUTH
+  --from-tls                 TLS for the source; also --from-cacert, --from-cert, --from-key, --from-sni,
+                             --from-any-name, --from-insecure and --from-secret-file`,
+  },
 ];
 
 const ADDRESS = 'ADDRESS is host:port or the URL of any node.';

@@ -28,6 +28,7 @@ const CLUSTER_COMMANDS = [
   'call',
   'backup',
   'restore',
+  'import',
 ];
 
 /** Runs a command. Resolves with the path of the program that does it, or null if it is done. */

@@ -35,6 +35,7 @@ Commands for a running cluster, with the address of any node, such as 127.0.0.1:
   call ADDR COMMAND      sends a command to every node
   backup ADDR DIR        saves a snapshot of each primary
   restore ADDR DIR       writes a backup into a cluster of any shape
+  import ADDR --from URL copies a running server, a cluster or an RDB file, and cuts over
 
 Commands for the append-only file:
   aof check DIR          finds damage, and shows the times that can be restored

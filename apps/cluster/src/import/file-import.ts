@@ -1,0 +1,184 @@
+// The import of an RDB file: it reads the file once to check it, once to copy it, and once to compare the cluster with it.
+
+import { createHash } from 'node:crypto';
+import { basename, dirname } from 'node:path';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import {
+  databasesOf,
+  type FileKey,
+  fileKeys,
+  type ImportRecord,
+  RdbCensus,
+} from '@slotmesh/migration/internal';
+import { BackupDirectory, BackupDirectoryError } from '../backup-directory.ts';
+import { ImportError, refuse, retry } from './errors.ts';
+import {
+  begin,
+  finish,
+  type ImportPlan,
+  type Job,
+  REPLICAS_MS_MAX,
+  requireEmpty,
+  runningImport,
+} from './job.ts';
+import { dataDiffer, digestOf, readKeys, type Side, TARGET_GREETING } from './key-states.ts';
+import { writeLibraries } from './libraries.ts';
+import { checkRoom, type Load, megabytes } from './preflight.ts';
+import { type Command, nameOf } from './servers.ts';
+import { importCommand, type Shard } from './target.ts';
+
+const CHUNKS_PER_ROUND = 8;
+const KEYS_PER_BATCH = 500;
+
+export class RdbFile {
+  /** With a hash of its content, so that another file under the same name is another source. */
+  readonly name: string;
+  readonly census: RdbCensus = new RdbCensus(SlotSet.ALL);
+  readonly sizeBytes: number = 0;
+  readonly #path: string;
+
+  /** Reads the whole file. @throws ImportError, BackupDirectoryError */
+  constructor(path: string) {
+    this.#path = path;
+    const hash = createHash('sha256');
+    try {
+      for (const chunk of this.chunks()) {
+        hash.update(chunk);
+        this.census.push(chunk);
+        this.sizeBytes += chunk.length;
+      }
+      this.census.end();
+    } catch (error) {
+      if (error instanceof BackupDirectoryError) throw error;
+      refuse(`${path} cannot be imported: ${(error as Error).message}`);
+    }
+    this.name = `${basename(path)} (SHA-256 ${hash.digest('hex').slice(0, 16)})`;
+  }
+
+  /** Each chunk is valid until the next. */
+  chunks(): Iterable<Uint8Array> {
+    return new BackupDirectory(dirname(this.#path)).read(basename(this.#path));
+  }
+
+  get load(): Load {
+    const { databaseMax, libraries } = this.census;
+    const nameIn = (code: Uint8Array) => /name=(\S+)/i.exec(Buffer.from(code).toString())?.[1];
+    return {
+      databaseMax,
+      parts: [{ slots: SlotSet.ALL, bytes: this.sizeBytes }],
+      libraries: new Map(libraries.map((code) => [nameIn(code) ?? '', code])),
+    };
+  }
+}
+
+/** Changes nothing. @throws ImportError, Disruption */
+export async function planFileImport(
+  job: Job,
+  shards: readonly Shard[],
+  file: RdbFile,
+): Promise<ImportPlan> {
+  const { target, output, disrupted } = job;
+  const { census, load } = file;
+  if (shards.some(({ record }) => record?.state === 'fenced')) {
+    refuse('an interrupted cut-over may have fenced its source. Finish it, or give --abort first');
+  }
+  for (const shard of shards) {
+    const [modules] = await target.channel.call(shard, [['INFO', 'modules']]);
+    const text = Buffer.from(modules as Uint8Array).toString();
+    const lacking = [...census.extensions].find((name) => !text.includes(`name=${name},`));
+    if (lacking)
+      refuse(`the file has values of the extension ${lacking}, which ${nameOf(shard)} lacks`);
+  }
+  const running = runningImport(shards);
+  const resumed = running?.source === file.name ? running : null;
+  const lines = [
+    `1. Copy ${census.keys} keys from ${file.name} to ${shards.map(nameOf).join(', ')}.`,
+    '2. Compare all values and expiry times with the file, and let the cluster serve clients.',
+    'The cluster refuses commands on keys until then. Later writes of the source are not in the file.',
+    ...(resumed === null ? await requireEmpty(target, shards, load.libraries) : []),
+    ...(await checkRoom(target, shards, load)),
+  ];
+  const start = async (signal: AbortSignal) => {
+    const record = resumed ?? (await begin(job, signal, file.name, load.parts));
+    const verified = await retry(signal, disrupted, async (progressed) => {
+      const now = await target.shardsOf(record.id);
+      await writeLibraries(target.channel, now, load.libraries);
+      if (now.some((shard) => shard.record.parts[0].position === null)) {
+        output.step('Copy the keys');
+        await copy(job, signal, now, record, file);
+        progressed();
+      }
+      output.step('Compare all values and expiry times');
+      await compare(job, signal, now, file);
+      await target.replicate(now, importCommand('STATE', record.id, 'COPYING'), REPLICAS_MS_MAX);
+      return now;
+    });
+    await finish(job, record.id, [0], verified);
+    return { text: 'The cluster has the data and serves clients', keysCompared: census.keys };
+  };
+  return { lines, start };
+}
+
+async function copy(
+  { target, output }: Job,
+  signal: AbortSignal,
+  shards: readonly Shard[],
+  { id }: ImportRecord,
+  file: RdbFile,
+): Promise<void> {
+  const commands: Command[] = [];
+  let copiedBytes = 0;
+  for (const chunk of file.chunks()) {
+    commands.push(importCommand('SNAPSHOT', id, 0, copiedBytes, chunk.slice()));
+    copiedBytes += chunk.length;
+    if (commands.length < CHUNKS_PER_ROUND) continue;
+    signal.throwIfAborted();
+    await target.broadcast(shards, commands.splice(0));
+    const text = `${megabytes(copiedBytes)} of ${megabytes(file.sizeBytes)} copied`;
+    output.status(text, { phase: 'copying', copiedBytes });
+  }
+  await target.broadcast(shards, [...commands, importCommand('LOADED', id, 0, 'file', 0)]);
+}
+
+/** The cluster has each key of the file. If it has the same number of keys, it has no other. */
+async function compare(
+  { target, output }: Job,
+  signal: AbortSignal,
+  shards: readonly Shard[],
+  file: RdbFile,
+): Promise<void> {
+  const side = { channel: target.channel, owners: shards, greeting: TARGET_GREETING };
+  let keysCompared = 0;
+  for (const keys of fileKeys(file.chunks())) {
+    for (const database of new Set(keys.map((one) => one.database))) {
+      const own = keys.filter((one) => one.database === database);
+      for (let i = 0; i < own.length; i += KEYS_PER_BATCH) {
+        signal.throwIfAborted();
+        await compareBatch(side, database, own.slice(i, i + KEYS_PER_BATCH));
+      }
+    }
+    keysCompared += keys.length;
+    output.status(`${keysCompared} keys compared`, { phase: 'verifying', keysCompared });
+  }
+  let present = 0;
+  for (const shard of shards) {
+    for (const count of databasesOf(await target.channel.info(shard, 'keyspace')).values()) {
+      present += count;
+    }
+  }
+  if (present === keysCompared) return;
+  const problem = `the cluster has ${present} keys, and the file ${keysCompared}`;
+  throw new ImportError('DATA_DIFFER', `the verification has failed: ${problem}`);
+}
+
+async function compareBatch(side: Side, database: number, keys: readonly FileKey[]): Promise<void> {
+  const names = keys.map(({ key }) => key);
+  const states = await readKeys(side, database, names);
+  const differences = keys.flatMap(({ key, expiry, digest }, i) => {
+    const { payload, expiry: found } = states[i];
+    if (payload === null) return { database, key, problem: 'is missing' };
+    if (found !== expiry) return { database, key, problem: 'has another expiry time' };
+    return digestOf(payload) === digest ? [] : { database, key, problem: 'has another value' };
+  });
+  if (differences.length > 0) throw dataDiffer(differences);
+}

@@ -1,0 +1,231 @@
+// Passes the snapshot and the stream of one primary of the source to all shards. It keeps no state that a new run would miss:
+// after any disruption it reads the shards' records, and continues where they are.
+
+import { EventEmitter, once } from 'node:events';
+import type { ImportPosition, ImportRecord } from '@slotmesh/migration/internal';
+import type { Reply } from '@slotmesh/resp';
+import { BLOCK_BYTES } from './byte-log.ts';
+import { all, Disruption, ImportError, retry } from './errors.ts';
+import { Channel, nameOf } from './servers.ts';
+import type { Source } from './source.ts';
+import { SourceLink } from './source-link.ts';
+import { importCommand, type Shard, type Target } from './target.ts';
+
+/** What is in flight to a shard at a time. */
+export const ROUND_BYTES: number = 8 * BLOCK_BYTES;
+/** The stream that stays in memory for a successor that lags. */
+const TAIL_BYTES = 32 * 1024 * 1024;
+/** Each one costs the source a fork. */
+const SNAPSHOTS_MAX = 5;
+
+export interface FollowerParts {
+  readonly source: Source;
+  readonly target: Target;
+  readonly record: ImportRecord;
+  readonly signal: AbortSignal;
+  disrupted(reason: string): void;
+  note(text: string): void;
+}
+
+/** Takes the keys that commands of the stream have named: databases and keys in turn. Null: all keys. */
+export type KeyListener = (keys: readonly Reply[] | null) => void;
+
+export class Follower {
+  isFollowing = false;
+  snapshotBytes = 0;
+  /** All shards have executed the stream up to here. */
+  appliedOffset = 0;
+  listener: KeyListener | null = null;
+  readonly #parts: FollowerParts;
+  readonly #part: number;
+  readonly #toSource: Channel;
+  readonly #toTarget: Channel;
+  readonly #events = new EventEmitter().setMaxListeners(0);
+  #link: SourceLink | null = null;
+  /** Rounds that have begun, and the last one that has succeeded. */
+  #begunRounds = 0;
+  #doneRound = 0;
+  #isRoundWanted = false;
+  /** Snapshots since the shards last had all of the stream. */
+  #snapshots = 0;
+
+  constructor(parts: FollowerParts, part: number) {
+    this.#parts = parts;
+    this.#part = part;
+    this.#toSource = new Channel(parts.source.access);
+    this.#toTarget = new Channel(parts.target.access);
+  }
+
+  /** The replication id that is followed. */
+  get history(): string | null {
+    return this.#link?.history ?? null;
+  }
+
+  /** Ends only with an error, or with the reason of the signal. */
+  async run(): Promise<void> {
+    const { signal, disrupted } = this.#parts;
+    const close = (): void => {
+      this.#link?.close();
+      this.#toSource.close();
+      this.#toTarget.close();
+    };
+    signal.addEventListener('abort', close);
+    const failed = (reason: string): void => {
+      this.isFollowing = false;
+      disrupted(reason);
+    };
+    await retry(signal, failed, (progressed) => this.#attempt(progressed)).finally(close);
+  }
+
+  /** Has the shards confirm their positions, also if the source is idle. */
+  wake(): void {
+    this.#isRoundWanted = true;
+    this.#events.emit('work');
+  }
+
+  /** The offset of the source now. @throws Disruption */
+  async sourceOffset(channel: Channel): Promise<number> {
+    const link = this.#link;
+    if (link === null || !this.isFollowing) throw new Disruption('the copy is not complete');
+    const info = await channel.info(link.server, 'replication');
+    if (info.get('role') === 'master' && info.get('master_replid') === link.history) {
+      return Number(info.get('master_repl_offset'));
+    }
+    link.close();
+    this.wake();
+    throw new Disruption(`${nameOf(link.server)} is no longer the same primary`);
+  }
+
+  /** Resolves when the shards have confirmed that they have all that the source has written before this call. */
+  async catchUp(channel: Channel): Promise<void> {
+    while (!this.isFollowing) await this.#next('round');
+    const offset = await this.sourceOffset(channel);
+    const [link, round] = [this.#link, this.#begunRounds + 1];
+    this.wake();
+    while (this.#doneRound < round || this.appliedOffset < offset) {
+      await this.#next('round');
+      if (this.#link !== link) throw new Disruption('the link to the source has changed');
+    }
+  }
+
+  async #next(event: 'work' | 'round'): Promise<void> {
+    const { signal } = this.#parts;
+    await once(this.#events, event, { signal }).catch(() => signal.throwIfAborted());
+  }
+
+  async #attempt(progressed: () => void): Promise<never> {
+    const { target, record } = this.#parts;
+    const shards = await target.shardsOf(record.id);
+    const positions = shards.map((shard) => shard.record.parts[this.#part].position);
+    const link = this.#usableLink(positions) ?? (await this.#connect(positions));
+    let offsets = positions.map((position) => position?.offset ?? 0);
+    if (link.snapshot !== null) {
+      await this.#copy(link, shards, progressed);
+      offsets = shards.map(() => link.stream.start);
+    }
+    this.#isRoundWanted = true;
+    for (;;) {
+      const from = Math.min(...offsets);
+      while (link.stream.end === from && !this.#isRoundWanted) await this.#awaitBytes(link);
+      if (link.stream.end === from && link.failure !== null) throw link.failure;
+      const to = Math.min(link.stream.end, from + ROUND_BYTES);
+      await this.#round(link, shards, offsets, to);
+      offsets = offsets.map((offset) => Math.max(offset, to));
+      progressed();
+    }
+  }
+
+  async #awaitBytes(link: SourceLink): Promise<void> {
+    if (link.failure !== null) throw link.failure;
+    await this.#next('work');
+  }
+
+  /** After a failure of the cluster, the link and its log may still have what the shards need. */
+  #usableLink(positions: readonly (ImportPosition | null)[]): SourceLink | null {
+    const link = this.#link;
+    if (link === null || link.failure !== null || link.snapshot !== null) return null;
+    const isCovered = (position: ImportPosition | null) =>
+      position?.history === link.history && position.offset >= link.stream.start;
+    return positions.every(isCovered) ? link : null;
+  }
+
+  async #connect(positions: readonly (ImportPosition | null)[]): Promise<SourceLink> {
+    const { source, record, signal, note } = this.#parts;
+    this.#link?.close();
+    const primary = (await source.primariesOf(record.parts, this.#toSource))[this.#part];
+    const link = await SourceLink.open(source.access, primary, () => this.#events.emit('work'));
+    this.#link = link;
+    try {
+      signal.throwIfAborted();
+      await link.synchronize(positions);
+    } catch (error) {
+      link.close();
+      throw error;
+    }
+    if (link.snapshot === null) return link;
+    if (++this.#snapshots > SNAPSHOTS_MAX) {
+      throw new ImportError(
+        'IMPORT_FAILED',
+        `${SNAPSHOTS_MAX} snapshots of ${nameOf(primary)} have not been enough to catch up. If its log says that it has closed the link, raise its client-output-buffer-limit for replicas`,
+      );
+    }
+    if (!positions.includes(null)) {
+      note(`${nameOf(primary)} no longer has the missing writes in its backlog. Copying again.`);
+    }
+    return link;
+  }
+
+  async #copy(link: SourceLink, shards: readonly Shard[], progressed: () => void): Promise<void> {
+    const { target, record } = this.#parts;
+    const snapshot = link.snapshot!;
+    this.listener?.(null);
+    for (this.snapshotBytes = 0; this.snapshotBytes < snapshot.end || !link.isSnapshotComplete; ) {
+      const to = Math.min(snapshot.end, this.snapshotBytes + ROUND_BYTES);
+      if (to === this.snapshotBytes) {
+        await this.#awaitBytes(link);
+        continue;
+      }
+      const commands = snapshot
+        .pieces(this.snapshotBytes, to)
+        .map(([at, bytes]) => importCommand('SNAPSHOT', record.id, this.#part, at, bytes));
+      await target.broadcast(shards, commands, this.#toTarget);
+      this.snapshotBytes = to;
+      snapshot.trim(to);
+      link.trimmed();
+      progressed();
+    }
+    const loaded = importCommand('LOADED', record.id, this.#part, link.history, link.stream.start);
+    await target.broadcast(shards, [loaded], this.#toTarget);
+    link.snapshot = null;
+  }
+
+  /** Brings each shard from its offset to `to`. */
+  async #round(
+    link: SourceLink,
+    shards: readonly Shard[],
+    offsets: readonly number[],
+    to: number,
+  ): Promise<void> {
+    const { listener } = this;
+    const head = ['STREAM', this.#parts.record.id, this.#part, link.history];
+    const round = ++this.#begunRounds;
+    this.#isRoundWanted = false;
+    const send = async (shard: Shard, i: number): Promise<number> => {
+      const pieces = link.stream.pieces(offsets[i], to);
+      if (pieces.length === 0) pieces.push([offsets[i], new Uint8Array(0)]);
+      const commands = pieces.map(([at, bytes]) =>
+        importCommand(...head, at, listener === null ? 'QUIET' : 'KEYS', bytes),
+      );
+      const replies = (await this.#toTarget.call(shard, commands)) as [number, Reply[] | null][];
+      for (const [, keys] of replies) listener?.(keys);
+      return Number(replies[replies.length - 1][0]);
+    };
+    this.appliedOffset = Math.min(...(await all(shards.map(send))));
+    this.#doneRound = round;
+    this.isFollowing = true;
+    if (link.stream.end - to < ROUND_BYTES && link.failure === null) this.#snapshots = 0;
+    link.stream.trim(to - TAIL_BYTES);
+    link.trimmed();
+    this.#events.emit('round');
+  }
+}

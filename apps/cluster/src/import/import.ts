@@ -1,0 +1,103 @@
+// `slotmesh import`: decides from the shards' records what is left to do. docs/internals/import.md has the design.
+
+import { keyCountOf } from '@slotmesh/migration/internal';
+import type { ToolOutput } from '../output.ts';
+import { Disruption, ImportError, refuse, retry } from './errors.ts';
+import { planFileImport, RdbFile } from './file-import.ts';
+import { finish, type ImportPlan, type Job, REPLICAS_MS_MAX } from './job.ts';
+import { liftFence, planLiveImport } from './live-import.ts';
+import type { ImportCommand } from './options.ts';
+import { requireImporters } from './preflight.ts';
+import type { Access } from './servers.ts';
+import { Source } from './source.ts';
+import { importCommand, type Shard, Target } from './target.ts';
+
+/** The same failure is not noted again within this time. */
+const REPEAT_MS = 5000;
+
+export class Import {
+  readonly #command: ImportCommand;
+  readonly #job: Job;
+  readonly #source: Source | null;
+
+  constructor(command: ImportCommand, access: Access, output: ToolOutput) {
+    const notedAtMs = new Map<string, number>();
+    const disrupted = (reason: string): void => {
+      const nowMs = performance.now();
+      for (const [text, atMs] of notedAtMs) if (nowMs - atMs > REPEAT_MS) notedAtMs.delete(text);
+      if (notedAtMs.has(reason)) return;
+      notedAtMs.set(reason, nowMs);
+      output.note(`Trying again: ${reason}`);
+    };
+    this.#command = command;
+    this.#job = { target: new Target(access), output, disrupted };
+    this.#source = typeof command.from === 'object' ? new Source(command.from) : null;
+  }
+
+  /** Changes nothing. @throws ImportError, MigrationError */
+  async plan(): Promise<ImportPlan> {
+    try {
+      return await this.#plan();
+    } catch (error) {
+      throw error instanceof Disruption ? new ImportError('REFUSED', error.message) : error;
+    }
+  }
+
+  close(): void {
+    this.#job.target.close();
+    this.#source?.close();
+  }
+
+  async #plan(): Promise<ImportPlan> {
+    const job = this.#job;
+    const { from, cutsOver, aborts } = this.#command;
+    const shards = await job.target.shards();
+    requireImporters(shards);
+    const unfinished = shards.flatMap(({ record, isImporting }) => (isImporting ? record?.id : []));
+    const done = shards.flatMap(({ record }) => (record?.state === 'done' ? record : []));
+    const decided = done.find(({ id }) => unfinished.includes(id));
+    if (decided !== undefined) {
+      if (aborts) refuse('a shard serves clients already. Finish the import without --abort');
+      const offsets = decided.parts.map(({ position }) => position?.offset ?? 0);
+      const start = async () => {
+        await finish(job, decided.id, offsets, null);
+        return { text: 'All shards serve clients' };
+      };
+      return { lines: [`1. Finish the interrupted cut-over from ${decided.source}.`], start };
+    }
+    if (aborts) return this.#planAbort(shards);
+    const source = this.#source ?? new RdbFile(from as string);
+    const hasKeys = shards.some(({ info }) => keyCountOf(info) > 0);
+    if (unfinished.length === 0 && hasKeys && done.some((one) => one.source === source.name)) {
+      const line = `Nothing to do: an import from ${source.name} has finished. Later writes of the source are not copied.`;
+      return { lines: [line], start: null };
+    }
+    return source instanceof Source
+      ? planLiveImport(job, shards, source, cutsOver)
+      : planFileImport(job, shards, source);
+  }
+
+  #planAbort(shards: readonly Shard[]): ImportPlan {
+    const job = this.#job;
+    const { target, disrupted } = job;
+    const importing = shards.filter(({ isImporting }) => isImporting);
+    if (importing.length === 0)
+      return { lines: ['Nothing to do: no import is under way.'], start: null };
+    const keys = importing.reduce((sum, { info }) => sum + keyCountOf(info), 0);
+    const isFenced = importing.some(({ record }) => record?.state === 'fenced');
+    const source = isFenced ? this.#source : null;
+    const lines = [
+      `1. Delete the ${keys} keys of the unfinished import, and let the cluster serve clients.`,
+    ];
+    if (source !== null) lines.push('Before that, lift the fence from the source.');
+    else if (isFenced) lines.push('Warning: the source may be fenced. Give --from to lift that.');
+    const start = async (signal: AbortSignal) => {
+      if (source !== null) await liftFence(job, source);
+      await retry(signal, disrupted, async () =>
+        target.replicate(await target.shards(), importCommand('ABORT'), REPLICAS_MS_MAX),
+      );
+      return { text: 'The import is aborted' };
+    };
+    return { lines, start };
+  }
+}

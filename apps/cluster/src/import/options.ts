@@ -1,0 +1,76 @@
+// The flags of `slotmesh import`. The source has a login and TLS of its own, so that no password goes to the wrong side.
+
+import { createTlsClient, type FlagValues, readDestination } from '@slotmesh/connect';
+import { UsageError } from '../errors.ts';
+import type { Access } from './servers.ts';
+
+export interface ImportCommand {
+  readonly name: 'import';
+  /** A server, or the path of an RDB file. Only `aborts` needs none. */
+  readonly from: Access | string | undefined;
+  readonly cutsOver: boolean;
+  readonly aborts: boolean;
+}
+
+type Texts = 'user' | 'pass-file' | 'cacert' | 'cert' | 'key' | 'sni' | 'secret-file';
+type Switches = 'cut-over' | 'abort' | `from-${'tls' | 'any-name' | 'insecure'}`;
+
+const TEXT = { type: 'string' } as const;
+const SWITCH = { type: 'boolean' } as const;
+
+export const IMPORT_FLAGS: Readonly<
+  Record<`from-${Texts}`, { readonly type: 'string' }> &
+    Record<Switches, { readonly type: 'boolean' }>
+> = {
+  ...{ 'cut-over': SWITCH, abort: SWITCH, 'from-user': TEXT, 'from-pass-file': TEXT },
+  ...{ 'from-tls': SWITCH, 'from-any-name': SWITCH, 'from-insecure': SWITCH, 'from-sni': TEXT },
+  ...{ 'from-cacert': TEXT, 'from-cert': TEXT, 'from-key': TEXT, 'from-secret-file': TEXT },
+};
+
+const PREFIX = 'from-';
+/** A URL, or a host with a port. */
+const SERVER = /^[a-z]+:\/\/|^[^/\\]+:\d+$/i;
+
+/** @throws UsageError */
+export function readImport(
+  values: FlagValues<typeof IMPORT_FLAGS> & { readonly from?: string | undefined },
+  environment: NodeJS.ProcessEnv,
+): ImportCommand {
+  const { from, 'cut-over': cutsOver = false, abort: aborts = false } = values;
+  if (aborts && cutsOver) throw new UsageError('give either --cut-over or --abort');
+  if (from === '' || (from === undefined && !aborts)) {
+    throw new UsageError('import needs --from with the URL of a server, or an RDB file');
+  }
+  const flags = Object.entries(values).filter(([name]) => name.startsWith(PREFIX));
+  if (from === undefined || !SERVER.test(from)) {
+    if (flags.length > 0) throw new UsageError(`--${flags[0][0]} needs a server in --from`);
+    return { name: 'import', from, cutsOver, aborts };
+  }
+  try {
+    const own = Object.fromEntries(
+      flags.map(([name, value]) => [name.slice(PREFIX.length), value]),
+    );
+    const password = { REDISCLI_AUTH: environment.SLOTMESH_FROM_AUTH };
+    return { name: 'import', from: accessOf(own, from, password), cutsOver, aborts };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const message = error.message.replace(/--pass$/, '--pass-file');
+    throw new UsageError(`--from: ${message.replaceAll(/--(?=[a-z])/g, `--${PREFIX}`)}`);
+  }
+}
+
+function accessOf(
+  flags: Parameters<typeof readDestination>[0],
+  from: string,
+  environment: NodeJS.ProcessEnv,
+): Access {
+  const { addresses, login, tls } = readDestination(flags, [from], environment);
+  const { user, password, database } = login;
+  if (database) throw new UsageError('an import takes all databases: leave out the number');
+  const hasLogin = password !== undefined && (password !== '' || user !== undefined);
+  return {
+    address: addresses[0],
+    credentials: hasLogin ? { password, ...(user !== undefined && { user }) } : undefined,
+    tls: createTlsClient(tls, addresses),
+  };
+}

@@ -1,0 +1,113 @@
+// The cluster that imports: its shards with their records, and CLUSTER IMPORT for all of them.
+
+import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import type { SurveyedNode } from '@slotmesh/migration';
+import { type ImportRecord, parseImportRecord } from '@slotmesh/migration/internal';
+import type { CommandArgument, Reply } from '@slotmesh/resp';
+import type { Info } from '@slotmesh/resp/internal';
+import { all, Disruption, ImportError } from './errors.ts';
+import {
+  type Access,
+  Channel,
+  ClusterSurvey,
+  type Command,
+  nameOf,
+  type Server,
+  serverOf,
+} from './servers.ts';
+
+/** A shard, by its primary. */
+export interface Shard extends Server {
+  readonly slots: SlotSet;
+  readonly info: Info;
+  /** Null also if this release cannot read it. */
+  readonly record: ImportRecord | null;
+  readonly isImporting: boolean;
+  readonly replicas: readonly SurveyedNode[];
+}
+
+export function importCommand(...words: readonly (CommandArgument | number)[]): Command {
+  return ['CLUSTER', 'IMPORT', ...words.map((one) => (typeof one === 'number' ? `${one}` : one))];
+}
+
+export class Target {
+  readonly access: Access;
+  /** For the main line of the import. */
+  readonly channel: Channel;
+  readonly #survey: ClusterSurvey;
+
+  constructor(access: Access) {
+    this.access = access;
+    this.channel = new Channel(access);
+    this.#survey = new ClusterSurvey(access);
+  }
+
+  /** @throws Disruption unless each slot has one primary that answers */
+  async shards(): Promise<Shard[]> {
+    const nodes = await this.#survey.nodes();
+    return ownersOfAll(nodes, 'the cluster').map((node) => {
+      const { info } = node.report!;
+      return {
+        ...serverOf(node),
+        slots: node.slots,
+        info,
+        record: parseImportRecord(info.get('import_record') ?? ''),
+        isImporting: info.get('import_active') === '1',
+        replicas: nodes.filter(({ primary }) => primary === node.id),
+      };
+    });
+  }
+
+  /** The shards, which all have to be part of this import. */
+  async shardsOf(id: string): Promise<(Shard & { readonly record: ImportRecord })[]> {
+    return (await this.shards()).map((shard) => {
+      const { record, info } = shard;
+      if (record?.id === id) return { ...shard, record };
+      if (info.get('loading') === '1') throw new Disruption(`${nameOf(shard)} is loading its data`);
+      throw new LostRecord(
+        'IMPORT_FAILED',
+        `${nameOf(shard)} is not part of this import any more: it has lost its data, or the import was aborted`,
+      );
+    });
+  }
+
+  /** Sends the same commands to each shard. */
+  broadcast(
+    shards: readonly Shard[],
+    commands: readonly Command[],
+    channel: Channel = this.channel,
+  ): Promise<Reply[][]> {
+    return all(shards.map((shard) => channel.call(shard, commands)));
+  }
+
+  /** Sends a command, and waits for the replicas that are online. Returns the shards in which one lags. */
+  async replicate(shards: readonly Shard[], command: Command, waitMs: number): Promise<Shard[]> {
+    const send = async (shard: Shard): Promise<Shard[]> => {
+      const info = await this.channel.info(shard, 'replication');
+      const online = [...info.values()].filter((line) => line.includes('state=online')).length;
+      const wait = ['WAIT', String(online), String(waitMs)];
+      const [, count] = await this.channel.call(shard, [command, wait]);
+      return Number(count) < online ? [shard] : [];
+    };
+    return (await all(shards.map(send))).flat();
+  }
+
+  close(): void {
+    this.channel.close();
+    this.#survey.close();
+  }
+}
+
+/** A shard has come back without the record. */
+export class LostRecord extends ImportError {}
+
+/** The primaries that have slots. @throws Disruption unless they answer, and have each slot once */
+export function ownersOfAll(nodes: readonly SurveyedNode[], subject: string): SurveyedNode[] {
+  const owners = nodes.filter(({ primary, slots }) => primary === null && slots.count > 0);
+  const silent = owners.find(({ report }) => report === null);
+  if (silent !== undefined) throw new Disruption(`${silent.name}: ${silent.silence}`);
+  const union = owners.reduce((sum, { slots }) => sum.union(slots), SlotSet.EMPTY);
+  const sum = owners.reduce((count, { slots }) => count + slots.count, 0);
+  if (union.count === SLOT_COUNT && sum === SLOT_COUNT) return owners;
+  throw new Disruption(`slots of ${subject} have no owner, or several. 'check' says more`);
+}

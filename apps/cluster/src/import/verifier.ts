@@ -1,0 +1,170 @@
+// Compares the cluster with a source that takes writes, in both directions.
+//
+// One rule makes that exact: a comparison of a key holds until the stream names the key. SCAN finds every key that the stream does not
+// name meanwhile. Named keys are compared again, in rounds that get shorter. The last round follows the fence, so writes stop only for it.
+// A difference is real if the stream has not named the key, although the cluster has caught up since.
+
+import { databasesOf } from '@slotmesh/migration/internal';
+import type { Reply } from '@slotmesh/resp';
+import { all, Disruption, ImportError } from './errors.ts';
+import type { Follower } from './follower.ts';
+import {
+  askOwners,
+  callIn,
+  type Difference,
+  dataDiffer,
+  differenceOf,
+  readKeys,
+  type Side,
+} from './key-states.ts';
+
+const KEYS_PER_BATCH = 500;
+/** A scan pauses for a round when this many keys wait, so that they take little memory. */
+const WAITING_KEYS_HIGH = 100_000;
+const WAITING_KEYS_MAX = 4_000_000;
+/** Writes are stopped only after a round as short as this. */
+const LAST_ROUND_MS_MAX = 400;
+const ROUNDS_MAX = 50;
+
+export interface VerifierParts {
+  readonly source: Side;
+  readonly target: Side;
+  readonly followers: readonly Follower[];
+  readonly signal: AbortSignal;
+  compared(keys: number): void;
+}
+
+/** For one attempt. After a disruption, replies with named keys may be lost, so a new verifier has to start over. */
+export class Verifier {
+  readonly #parts: VerifierParts;
+  /** As `database:key`, a character per byte. */
+  #named = new Set<string>();
+  /** Keys whose last comparison has failed. */
+  #suspects = new Map<string, Difference>();
+  #voidReason: string | null = null;
+
+  constructor(parts: VerifierParts) {
+    this.#parts = parts;
+  }
+
+  /** The comparisons so far do not count any more. */
+  invalidate(reason: string): void {
+    this.#voidReason ??= reason;
+    this.#named.clear();
+  }
+
+  /** Compares all keys, and then the changed ones until few are left. @throws ImportError `DATA_DIFFER`, Disruption */
+  async compareAll(): Promise<void> {
+    const { source, target, followers } = this.#parts;
+    for (const follower of followers) follower.listener = (keys) => this.#take(keys);
+    await this.#catchUp();
+    await this.#scan(source, async (database, keys) => {
+      await this.#compare(database, keys);
+      this.#parts.compared(keys.length);
+    });
+    await this.#scan(target, async (database, keys) => {
+      const replies = await askOwners(source, database, keys, ['EXISTS']);
+      const absent = keys.filter((_, i) => replies[i][0] === 0);
+      await this.#compare(database, absent);
+    });
+  }
+
+  /** Compares the changed keys until a round is short. */
+  async converge(): Promise<void> {
+    for (let rounds = 0; rounds < ROUNDS_MAX; rounds++) {
+      const startMs = performance.now();
+      await this.#round(true);
+      if (performance.now() - startMs <= LAST_ROUND_MS_MAX) return;
+    }
+    throw new ImportError(
+      'TIMED_OUT',
+      'the source changes keys faster than they can be compared. Cut over under less load',
+    );
+  }
+
+  /** After the fence. Later commands of the stream only delete what has expired or was evicted. */
+  async compareRest(): Promise<void> {
+    await this.#round(true);
+    while (this.#suspects.size > 0) await this.#round(false);
+  }
+
+  /** @throws Disruption if the comparisons do not count any more */
+  check(): void {
+    this.#parts.signal.throwIfAborted();
+    if (this.#voidReason !== null) throw new Disruption(this.#voidReason);
+  }
+
+  close(): void {
+    for (const follower of this.#parts.followers) follower.listener = null;
+  }
+
+  #take(keys: readonly Reply[] | null): void {
+    if (keys === null) this.invalidate('whole databases have changed');
+    else if (this.#named.size > WAITING_KEYS_MAX) this.invalidate('too many keys have changed');
+    if (keys === null || this.#voidReason !== null) return;
+    for (let i = 0; i < keys.length; i += 2) {
+      this.#named.add(idOf(Number(keys[i]), keys[i + 1] as Uint8Array));
+    }
+  }
+
+  async #catchUp(): Promise<void> {
+    const { followers, source } = this.#parts;
+    await all(followers.map((follower) => follower.catchUp(source.channel)));
+    this.check();
+  }
+
+  async #scan(
+    side: Side,
+    visit: (database: number, keys: Uint8Array[]) => Promise<void>,
+  ): Promise<void> {
+    for (const owner of side.owners) {
+      for (const database of databasesOf(await side.channel.info(owner, 'keyspace')).keys()) {
+        let cursor: Uint8Array = Buffer.from('0');
+        do {
+          const scan = ['SCAN', cursor, 'COUNT', String(KEYS_PER_BATCH)];
+          const [reply] = await callIn(side, owner, database, [scan]);
+          const [next, keys] = reply as [Uint8Array, Uint8Array[]];
+          cursor = next;
+          await visit(database, keys);
+          if (this.#named.size + this.#suspects.size > WAITING_KEYS_HIGH) await this.#round(true);
+        } while (Buffer.from(cursor).toString() !== '0');
+      }
+    }
+  }
+
+  async #round(takesNamed: boolean): Promise<void> {
+    await this.#catchUp();
+    const ids = new Set([...this.#suspects.keys(), ...(takesNamed ? this.#named : [])]);
+    this.#named = new Set();
+    this.#suspects = new Map();
+    const byDatabase = new Map<number, Uint8Array[]>();
+    for (const id of ids) {
+      const database = Number.parseInt(id, 10);
+      if (!byDatabase.has(database)) byDatabase.set(database, []);
+      byDatabase.get(database)!.push(Buffer.from(id.slice(id.indexOf(':') + 1), 'latin1'));
+    }
+    for (const [database, keys] of byDatabase) {
+      for (let i = 0; i < keys.length; i += KEYS_PER_BATCH) {
+        await this.#compare(database, keys.slice(i, i + KEYS_PER_BATCH));
+      }
+    }
+    await this.#catchUp();
+    const real = [...this.#suspects].filter(([id]) => !this.#named.has(id));
+    if (real.length > 0) throw dataDiffer(real.map(([, difference]) => difference));
+  }
+
+  async #compare(database: number, keys: readonly Uint8Array[]): Promise<void> {
+    this.check();
+    const { source, target } = this.#parts;
+    const [wanted, found] = await all([source, target].map((one) => readKeys(one, database, keys)));
+    for (const [i, key] of keys.entries()) {
+      const problem = differenceOf(wanted[i], found[i]);
+      if (problem === null) continue;
+      this.#suspects.set(idOf(database, key), { database, key: new Uint8Array(key), problem });
+    }
+  }
+}
+
+function idOf(database: number, key: Uint8Array): string {
+  return `${database}:${Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')}`;
+}
