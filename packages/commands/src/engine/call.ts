@@ -190,6 +190,8 @@ export class Calls implements CommandCaller {
   /** A script or a transaction crosses slots if its commands together do. */
   #compareSlots({ command, slot }: CommandContext): void {
     if (command.keys.length === 0 || (command.flags & CommandFlag.script) !== 0) return;
+    // An import runs unrelated commands as one unit, and counts the source's transactions itself.
+    if (this.#server.importState.isActive) return;
     const before = this.#innerSlot;
     if (slot < 0 || (before >= 0 && before !== slot)) this.#contexts[0].noteCrossing();
     this.#innerSlot = slot;

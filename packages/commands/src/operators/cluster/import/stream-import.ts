@@ -64,6 +64,9 @@ export class StreamImport implements ImportTransfer {
   /** A transaction runs when its EXEC has arrived. */
   #queue: ArgumentQueue | null = null;
   #named: NamedKeys | null = null;
+  /** The first slot of the present command or transaction, and whether it has others. */
+  #unitSlot = -1;
+  #isUnitCrossing = false;
 
   constructor({ offset, database }: ImportPosition, slots: StreamSlots) {
     this.receivedOffset = offset;
@@ -105,12 +108,15 @@ export class StreamImport implements ImportTransfer {
 
   #take(context: CommandContext, args: Arguments): void {
     const queue = this.#queue;
+    this.#unitSlot = -1;
+    this.#isUnitCrossing = false;
     if (queue === null) {
       if (isWord(args, 0, 'MULTI')) this.#queue = new ArgumentQueue();
       else this.#apply(context, args);
     } else if (isWord(args, 0, 'EXEC')) {
       this.#queue = null;
       for (const queued = queue.read(); queued.next(); ) this.#apply(context, queued);
+      if (this.#isUnitCrossing) this.#countCrossing(context, args);
     } else queue.add(args);
   }
 
@@ -149,6 +155,8 @@ export class StreamImport implements ImportTransfer {
       const slot = keySlotOfRange(args.buffer, args.starts[i], args.ends[i]);
       if (!source.has(slot)) throw failure(`slot ${slot} moves between shards of the source`);
       if (own.has(slot)) mine.push(i);
+      if (this.#unitSlot < 0) this.#unitSlot = slot;
+      this.#isUnitCrossing ||= slot !== this.#unitSlot;
     }
     if (mine.length === 0) return;
     this.#name(context, command, args, mine);
@@ -163,11 +171,18 @@ export class StreamImport implements ImportTransfer {
         `the source has run '${command.fullName}' on ${key} and a key of another shard. Import into a single shard`,
       );
     }
+    this.#countCrossing(context, args);
     for (const i of mine) {
       const single = new CommandBuffer().begin(name);
       for (let j = i; j < Math.min(i + words, args.count); j++) single.argument(args, j);
       this.#run(context, context.server.names.forStreams.resolve(single)!, single);
     }
+  }
+
+  /** For what the engine does not see as a whole. Of all shards, that of the first key counts it. */
+  #countCrossing({ server }: CommandContext, args: Arguments): void {
+    if (!this.#slots.own.has(this.#unitSlot)) return;
+    server.stats.crossings[server.names.forStreams.resolve(args)!.id]++;
   }
 
   #name({ server }: CommandContext, command: Command, args: Arguments, keys: number[]): void {
