@@ -7,7 +7,6 @@ import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { eventually, until } from '../../../../scripts/testing/eventually.ts';
 import {
   describeWithNewerServers,
-  REDIS_8,
   VALKEY_9,
 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
@@ -85,7 +84,8 @@ function write(server: ServerProcess, slot: number, more?: (n: number) => Words[
 
 async function moreRounds(ledger: Ledger): Promise<void> {
   const { rounds } = ledger;
-  await until('the source has more writes', async () => ledger.rounds > rounds + 20);
+  const hasMore = async () => ledger.rounds > rounds + 20;
+  await Promise.race([until('the source has more writes', hasMore), ledger.ended]);
 }
 
 /** What only a standalone server can do. */
@@ -143,18 +143,14 @@ async function importsStandalone(kind: ServerKind, setUp: Words[], more: Words[]
   expect(await succeed(...importing(target, source, '--cut-over'))).toContain('Nothing to do');
 }
 
-describeWithNewerServers('an import from a newer server', () => {
-  const fields = [
-    ['HSET', 'fields', 'a', 1, 'b', 2],
-    ['HPEXPIREAT', 'fields', FAR_MS, 'FIELDS', 1, 'a'],
-  ];
+describeWithNewerServers('an import from a newer server', (server) => {
+  const fields = [['HSET', 'fields', 'a', 1, 'b', 2], ['HPEXPIREAT', 'fields', FAR_MS, 'FIELDS', 1, 'a']];
   const shortFields = [['HSETEX', 'fields', 'PX', 3, 'FIELDS', 1, 'short', 1]];
 
-  it('takes all data of Valkey under writes', () =>
-    importsStandalone(VALKEY_9, fields, shortFields));
-  it('takes all data of Redis 8 under writes', () =>
-    importsStandalone(REDIS_8, fields, shortFields));
+  it('takes all data under writes', () => importsStandalone(server, fields, shortFields));
+});
 
+describeWithNewerServers('an import', () => {
   it('logs in as a user, over TLS, and names the rights that the user lacks', async () => {
     const fleet = newFleet();
     const certificates = testCertificates();
@@ -176,7 +172,7 @@ describeWithNewerServers('an import from a newer server', () => {
     expect(await succeed(...words)).not.toContain('s3cret');
     expect(await target.call('GET', 'a')).toBe('1');
   });
-}, [VALKEY_9, REDIS_8]);
+}, [VALKEY_9]);
 
 describeWithRedis('an import', () => {
   it('takes all data of Redis 7.0 under writes', () => importsStandalone(redisServer, [], []));

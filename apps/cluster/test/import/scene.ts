@@ -135,7 +135,7 @@ export class Ledger {
       if (!(length instanceof ReplyError)) this.#length = asText(length);
       const error = replies.find((one) => one instanceof ReplyError);
       if (error !== undefined) {
-        assert.match(asText(error), /NOREPLICAS/);
+        assert.match(`${commands[replies.indexOf(error)]}: ${asText(error)}`, /NOREPLICAS/);
         this.refusedAtMs = performance.now();
         return;
       }
