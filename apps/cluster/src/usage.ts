@@ -163,6 +163,7 @@ const COMMANDS: readonly CommandHelp[] = [
     options: `
   --from SOURCE              a URL or host:port, which is followed until Ctrl-C; or an RDB file
   --cut-over                 compares all keys, stops the source's writes, and lets the cluster serve
+  --stop-limit SECONDS       the longest stop of writes before it lifts the fence again (default 2)
   --abort                    deletes an unfinished import; with --from it also lifts the source's fence
   --from-user NAME           the login at the source, if its URL has none
   --from-pass-file PATH      its password, which may also be in SLOTMESH_FROM_AUTH

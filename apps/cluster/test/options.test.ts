@@ -58,6 +58,11 @@ it.each([
   ['rebalance h:1 --watch --interval 5', { watch: { intervalMs: 5000, startPercent: 10 } }],
   ['call h:1 LRANGE list 0 -1 --json', { words: ['LRANGE', 'list', '0', '-1'], only: null }],
   ['call h:1 --only replicas -- ECHO --json', { words: ['ECHO', '--json'], only: 'replicas' }],
+  ['import h:1 --from dump.rdb', { from: 'dump.rdb', cutsOver: false }],
+  ['import h:1 --abort', { from: undefined, aborts: true }],
+  ['import h:1 --from old:2 --cut-over --stop-limit 0.5', { cutsOver: true, stopMsMax: 500 }],
+  ['import h:1 -a ours --from old:2', { from: { address: { port: 2 }, credentials: undefined } }],
+  ['import h:1 --from redis://u:p@old', { from: { credentials: { user: 'u', password: 'p' } } }],
   ['backup -p 1 folder', { folder: { path: 'folder' } }],
 ])('reads "%s"', async (line, command) => {
   expect(await parse(line)).toMatchObject({ command });
@@ -116,6 +121,18 @@ it.each([
   ['call h:1', 'call needs ADDRESS and a command'],
   ['backup h:1', 'backup needs ADDRESS and a directory'],
   ['backup h:1 d --replicas 1', '--replicas is an option of check, create, scale, not of backup'],
+  ['import h:1', 'import needs --from with the URL of a server, or an RDB file'],
+  ['import h:1 --from old:1 --abort --cut-over', 'give either --cut-over or --abort'],
+  ['import h:1 --from dump.rdb --from-tls', '--from-tls needs a server in --from'],
+  ['import h:1 --from old:1 --from-user me', '--from: --from-user needs --from-pass-file'],
+  [
+    'import h:1 --from redis://old/2',
+    '--from: an import takes all databases: leave out the number',
+  ],
+  [
+    'import h:1 --from old:1 --stop-limit 1',
+    '--stop-limit needs --cut-over, and a server in --from',
+  ],
   ['fix h:1 --user me', '--user needs --pass'],
 ])('refuses "%s"', async (line, message) => {
   await expect(parse(line)).rejects.toMatchObject({ code: 'USAGE', message });

@@ -197,6 +197,7 @@ export const ABOUT_SERVER: readonly Row[] = [
   row('slots_migrating', 'slotmesh_slots_migrating', 'Slots that move from this node'),
   row('slots_importing', 'slotmesh_slots_importing', 'Slots that move to this node'),
   row('write_lease_held', 'slotmesh_write_lease_held', '1 if this primary has its write lease'),
+  row('import_active', 'slotmesh_import_active', '1 until the cut-over of an import'),
   row('config_save_failing', 'slotmesh_config_save_failing', '1 while nodes.conf cannot be saved'),
   row('durable_member_count', 'slotmesh_durable_members', 'Nodes of this shard that have every acknowledged write'),
   row('durable_waiting_replies', 'slotmesh_durable_waiting_replies', 'Replies that wait for the members'),

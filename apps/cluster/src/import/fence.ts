@@ -52,12 +52,13 @@ export class Fence {
     this.#note = note;
   }
 
-  /** The replicas come first, because one of them may be promoted. Resolves with the time at which the writes stopped. */
-  async raise(primaries: readonly SourcePrimary[]): Promise<number> {
-    await this.#changeReplicas(primaries, raise, 'would take writes after a promotion');
-    const stoppedAtMs = performance.now();
+  /** This comes first, because one of them may be promoted. It stops no write yet. */
+  raiseAtReplicas(primaries: readonly SourcePrimary[]): Promise<void> {
+    return this.#changeReplicas(primaries, raise, 'would take writes after a promotion');
+  }
+
+  async raise(primaries: readonly SourcePrimary[]): Promise<void> {
     await all(primaries.map((primary) => this.#change(primary, raise)));
-    return stoppedAtMs;
   }
 
   async lift(primaries: readonly SourcePrimary[]): Promise<void> {

@@ -5,6 +5,7 @@ import { basename, dirname } from 'node:path';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import {
   databasesOf,
+  extensionsOf,
   type FileKey,
   fileKeys,
   type ImportRecord,
@@ -84,8 +85,7 @@ export async function planFileImport(
   }
   for (const shard of shards) {
     const [modules] = await target.channel.call(shard, [['INFO', 'modules']]);
-    const text = Buffer.from(modules as Uint8Array).toString();
-    const lacking = [...census.extensions].find((name) => !text.includes(`name=${name},`));
+    const lacking = [...census.extensions].find((name) => !extensionsOf(modules).includes(name));
     if (lacking)
       refuse(`the file has values of the extension ${lacking}, which ${nameOf(shard)} lacks`);
   }

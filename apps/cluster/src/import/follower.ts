@@ -17,6 +17,7 @@ export const ROUND_BYTES: number = 8 * BLOCK_BYTES;
 const TAIL_BYTES = 32 * 1024 * 1024;
 /** Each one costs the source a fork. */
 const SNAPSHOTS_MAX = 5;
+const INTERRUPTED = 'the cluster does not follow the source at the moment';
 
 export interface FollowerParts {
   readonly source: Source;
@@ -73,6 +74,7 @@ export class Follower {
     const failed = (reason: string): void => {
       this.isFollowing = false;
       disrupted(reason);
+      this.#events.emit('round');
     };
     await retry(signal, failed, (progressed) => this.#attempt(progressed)).finally(close);
   }
@@ -86,7 +88,7 @@ export class Follower {
   /** The offset of the source now. @throws Disruption */
   async sourceOffset(channel: Channel): Promise<number> {
     const link = this.#link;
-    if (link === null || !this.isFollowing) throw new Disruption('the copy is not complete');
+    if (link === null || !this.isFollowing) throw new Disruption(INTERRUPTED);
     const info = await channel.info(link.server, 'replication');
     if (info.get('role') === 'master' && info.get('master_replid') === link.history) {
       return Number(info.get('master_repl_offset'));
@@ -96,15 +98,24 @@ export class Follower {
     throw new Disruption(`${nameOf(link.server)} is no longer the same primary`);
   }
 
-  /** Resolves when the shards have confirmed that they have all that the source has written before this call. */
-  async catchUp(channel: Channel): Promise<void> {
+  /** Gives up the replies that are in flight. */
+  interrupt(): void {
+    this.#toTarget.close();
+  }
+
+  async untilFollowing(): Promise<void> {
     while (!this.isFollowing) await this.#next('round');
+  }
+
+  /** Resolves when the shards have confirmed that they have all that the source has written before this call. @throws Disruption */
+  async catchUp(channel: Channel): Promise<void> {
+    const link = this.#link;
     const offset = await this.sourceOffset(channel);
-    const [link, round] = [this.#link, this.#begunRounds + 1];
+    const round = this.#begunRounds + 1;
     this.wake();
     while (this.#doneRound < round || this.appliedOffset < offset) {
+      if (this.#link !== link || !this.isFollowing) throw new Disruption(INTERRUPTED);
       await this.#next('round');
-      if (this.#link !== link) throw new Disruption('the link to the source has changed');
     }
   }
 

@@ -50,7 +50,7 @@ export class Import {
 
   async #plan(): Promise<ImportPlan> {
     const job = this.#job;
-    const { from, cutsOver, aborts } = this.#command;
+    const { from, aborts } = this.#command;
     const shards = await job.target.shards();
     requireImporters(shards);
     const unfinished = shards.flatMap(({ record, isImporting }) => (isImporting ? record?.id : []));
@@ -73,7 +73,7 @@ export class Import {
       return { lines: [line], start: null };
     }
     return source instanceof Source
-      ? planLiveImport(job, shards, source, cutsOver)
+      ? planLiveImport(job, shards, source, this.#command)
       : planFileImport(job, shards, source);
   }
 

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ImportRecord, keyCountOf } from '@slotmesh/migration/internal';
-import { all, Disruption, ImportError, retry, Stopped } from './errors.ts';
+import { all, Disruption, ImportError, isPassing, retry, Stopped } from './errors.ts';
 import { Fence, READ_FENCE, showsFence } from './fence.ts';
 import { Follower } from './follower.ts';
 import {
@@ -18,6 +18,7 @@ import {
 } from './job.ts';
 import { SOURCE_GREETING, TARGET_GREETING } from './key-states.ts';
 import { readLibraries, writeLibraries } from './libraries.ts';
+import type { ImportCommand } from './options.ts';
 import {
   checkRoom,
   crossSlotRemarks,
@@ -34,6 +35,8 @@ import { Verifier } from './verifier.ts';
 
 /** Each one reads all keys on both sides. */
 const VERIFICATIONS_MAX = 10;
+/** Each one stops the writes of the source. */
+const FENCES_MAX = 3;
 /** How often a run starts over because a shard has lost its data. */
 const RESTARTS_MAX = 3;
 const WATCH_INTERVAL_MS = 1000;
@@ -43,7 +46,7 @@ export async function planLiveImport(
   job: Job,
   shards: readonly Shard[],
   source: Source,
-  cutsOver: boolean,
+  { cutsOver, stopMsMax }: ImportCommand,
 ): Promise<ImportPlan> {
   const { target } = job;
   const primaries = await source.primaries();
@@ -79,7 +82,10 @@ export async function planLiveImport(
     for (let record = resumed, restarts = 0; ; record = null, restarts++) {
       record ??= await begin(job, signal, source.name, primaries);
       try {
-        return await new LiveImport(job, source, record, keepsFence).run(signal, cutsOver);
+        return await new LiveImport(job, source, record, { keepsFence, stopMsMax }).run(
+          signal,
+          cutsOver,
+        );
       } catch (error) {
         // An aborted import stays aborted, and the keys of one that has finished stay.
         const isLost = error instanceof LostRecord && restarts < RESTARTS_MAX;
@@ -125,22 +131,28 @@ interface Verified {
   readonly stoppedAtMs: number;
 }
 
+interface FenceRules {
+  /** The source was fenced before this import, and stays so. */
+  readonly keepsFence: boolean;
+  readonly stopMsMax: number;
+}
+
 class LiveImport {
   readonly #job: Job;
   readonly #source: Source;
   readonly #record: ImportRecord;
-  /** The source was fenced before this import, and stays so. */
-  readonly #keepsFence: boolean;
+  readonly #rules: FenceRules;
   readonly #controller = new AbortController();
   readonly #followers: Follower[];
   #verifier: Verifier | null = null;
   #keysCompared = 0;
+  #liftedFences = 0;
 
-  constructor(job: Job, source: Source, record: ImportRecord, keepsFence: boolean) {
+  constructor(job: Job, source: Source, record: ImportRecord, rules: FenceRules) {
     this.#job = job;
     this.#source = source;
     this.#record = record;
-    this.#keepsFence = keepsFence;
+    this.#rules = rules;
     const parts = {
       ...{ source, target: job.target, record, signal: this.#controller.signal },
       note: (text: string) => job.output.note(text),
@@ -174,7 +186,7 @@ class LiveImport {
     const { shards, offsets, stoppedAtMs } = verified;
     await finish(this.#job, this.#record.id, offsets, shards);
     const writesStoppedMs = Math.round(performance.now() - stoppedAtMs);
-    const text = `The cluster has the data and serves clients, ${writesStoppedMs} ms after the source took its last write. Point the clients at the cluster`;
+    const text = `The cluster has the data and serves clients, ${writesStoppedMs} ms after the source was fenced. Point the clients at the cluster`;
     return { text, keysCompared: this.#keysCompared, writesStoppedMs };
   }
 
@@ -182,13 +194,19 @@ class LiveImport {
   async #follow(): Promise<void> {
     const { target, output, disrupted } = this.#job;
     const { channel } = this.#source;
-    await retry(this.#controller.signal, disrupted, async () => {
+    await retry(this.#controller.signal, disrupted, async (progressed) => {
       const primaries = await this.#source.primariesOf(this.#record.parts);
       const shards = await target.shardsOf(this.#record.id);
       await writeLibraries(target.channel, shards, await readLibraries(channel, primaries));
-      await all(this.#followers.map((follower) => follower.catchUp(channel)));
+      await this.#catchUp(progressed);
     });
     output.step('The cluster has caught up, and follows the source');
+  }
+
+  async #catchUp(progressed: () => void): Promise<void> {
+    await all(this.#followers.map((follower) => follower.untilFollowing()));
+    progressed();
+    await all(this.#followers.map((follower) => follower.catchUp(this.#source.channel)));
   }
 
   /** Shows the progress. It also makes idle followers notice a failover on either side. */
@@ -225,13 +243,12 @@ class LiveImport {
     const { channel } = this.#source;
     let attempts = 0;
     return retry(signal, disrupted, async (progressed) => {
-      await all(this.#followers.map((follower) => follower.catchUp(channel)));
+      await this.#catchUp(progressed);
       const primaries = await this.#source.primariesOf(this.#record.parts);
       const shards = await target.shardsOf(this.#record.id);
       if (++attempts > VERIFICATIONS_MAX) {
         throw new ImportError('TIMED_OUT', `${VERIFICATIONS_MAX} verifications were interrupted`);
       }
-      progressed();
       output.step(CUT_OVER_STEPS[0]);
       this.#keysCompared = 0;
       const verifier = new Verifier({
@@ -258,33 +275,53 @@ class LiveImport {
     const { target, output } = this.#job;
     const source = this.#source;
     const { id, parts } = this.#record;
+    const { keepsFence, stopMsMax } = this.#rules;
     const fence = new Fence(source.channel, (text) => output.note(text));
     for (const remark of await crossSlotRemarks(target, shards)) output.note(remark);
     const primaries = await source.primariesOf(parts);
     const copyLibraries = async () =>
       writeLibraries(target.channel, shards, await readLibraries(source.channel, primaries));
     await copyLibraries();
-    const mark = importCommand('STATE', id, this.#keepsFence ? 'COPYING' : 'FENCED');
+    const mark = importCommand('STATE', id, keepsFence ? 'COPYING' : 'FENCED');
     await target.replicate(shards, mark, REPLICAS_MS_MAX);
-    await verifier.converge();
+    await verifier.converge(stopMsMax / 2);
     output.step(CUT_OVER_STEPS[1]);
+    const reason = `the last comparison has exceeded the --stop-limit of ${stopMsMax} ms`;
+    const giveUp = (): void => {
+      output.note(`Lifting the fence: ${reason}.`);
+      verifier.invalidate(reason);
+      target.channel.close();
+      for (const follower of this.#followers) follower.interrupt();
+    };
+    let timer: NodeJS.Timeout | undefined;
     try {
-      const stoppedAtMs = await fence.raise(primaries);
+      await fence.raiseAtReplicas(primaries);
+      await this.#requireSamePrimaries(primaries);
+      verifier.check();
+      const stoppedAtMs = performance.now();
+      timer = setTimeout(giveUp, stopMsMax);
+      await fence.raise(primaries);
       await verifier.compareRest();
       await copyLibraries();
+      verifier.check();
       const offsets = this.#followers.map(({ appliedOffset }) => appliedOffset);
       await target.replicate(shards, mark, FENCED_REPLICAS_MS_MAX);
-      await this.#requireSamePrimaries(primaries);
       await fence.check(primaries);
       verifier.check();
+      clearTimeout(timer);
       return { shards, offsets, stoppedAtMs };
     } catch (error) {
-      if (!this.#keepsFence) await liftFence(this.#job, source);
+      clearTimeout(timer);
+      if (!keepsFence) await liftFence(this.#job, source);
+      if (isPassing(error) && ++this.#liftedFences === FENCES_MAX) {
+        const problem = `${FENCES_MAX} cut-overs were given up, the last because of this: ${error.message}`;
+        throw new ImportError('TIMED_OUT', problem);
+      }
       throw error;
     }
   }
 
-  /** A primary that was replaced without knowing it would look fenced, while its successor takes writes. */
+  /** A primary that was replaced without knowing it would look fenced, while its successor takes writes. A later successor is fenced already. */
   async #requireSamePrimaries(fenced: readonly SourcePrimary[]): Promise<void> {
     const now = await this.#source.primariesOf(this.#record.parts);
     const followed = this.#followers.map(({ history }) => history);

@@ -10,6 +10,8 @@ export interface ImportCommand {
   readonly from: Access | string | undefined;
   readonly cutsOver: boolean;
   readonly aborts: boolean;
+  /** A cut-over lifts its fence again if the last comparison takes longer. */
+  readonly stopMsMax: number;
 }
 
 type Texts = 'user' | 'pass-file' | 'cacert' | 'cert' | 'key' | 'sni' | 'secret-file';
@@ -19,9 +21,10 @@ const TEXT = { type: 'string' } as const;
 const SWITCH = { type: 'boolean' } as const;
 
 export const IMPORT_FLAGS: Readonly<
-  Record<`from-${Texts}`, { readonly type: 'string' }> &
+  Record<`from-${Texts}` | 'stop-limit', { readonly type: 'string' }> &
     Record<Switches, { readonly type: 'boolean' }>
 > = {
+  'stop-limit': TEXT,
   ...{ 'cut-over': SWITCH, abort: SWITCH, 'from-user': TEXT, 'from-pass-file': TEXT },
   ...{ 'from-tls': SWITCH, 'from-any-name': SWITCH, 'from-insecure': SWITCH, 'from-sni': TEXT },
   ...{ 'from-cacert': TEXT, 'from-cert': TEXT, 'from-key': TEXT, 'from-secret-file': TEXT },
@@ -41,17 +44,26 @@ export function readImport(
   if (from === '' || (from === undefined && !aborts)) {
     throw new UsageError('import needs --from with the URL of a server, or an RDB file');
   }
+  const { 'stop-limit': seconds = '2' } = values;
+  if (!/^\d{1,4}(\.\d+)?$/.test(seconds) || Number(seconds) === 0) {
+    throw new UsageError(`--stop-limit must be a number of seconds above 0, not ${seconds}`);
+  }
+  const isLive = from !== undefined && SERVER.test(from);
+  if (values['stop-limit'] !== undefined && !(cutsOver && isLive)) {
+    throw new UsageError('--stop-limit needs --cut-over, and a server in --from');
+  }
+  const command = { name: 'import', cutsOver, aborts, stopMsMax: 1000 * Number(seconds) } as const;
   const flags = Object.entries(values).filter(([name]) => name.startsWith(PREFIX));
-  if (from === undefined || !SERVER.test(from)) {
+  if (!isLive) {
     if (flags.length > 0) throw new UsageError(`--${flags[0][0]} needs a server in --from`);
-    return { name: 'import', from, cutsOver, aborts };
+    return { ...command, from };
   }
   try {
     const own = Object.fromEntries(
       flags.map(([name, value]) => [name.slice(PREFIX.length), value]),
     );
     const password = { REDISCLI_AUTH: environment.SLOTMESH_FROM_AUTH };
-    return { name: 'import', from: accessOf(own, from, password), cutsOver, aborts };
+    return { ...command, from: accessOf(own, from, password) };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     const message = error.message.replace(/--pass$/, '--pass-file');

@@ -1,7 +1,7 @@
 // Names what will not fit or travel, before anything is copied. What would fail is refused, and the rest becomes a remark of the plan.
 
 import { SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
-import { databasesOf, type Libraries } from '@slotmesh/migration/internal';
+import { databasesOf, extensionsOf, type Libraries } from '@slotmesh/migration/internal';
 import { ReplyError } from '@slotmesh/resp';
 import { fieldsOf, type Info, listOf, textOf } from '@slotmesh/resp/internal';
 import { refuse } from './errors.ts';
@@ -100,6 +100,10 @@ export async function requireSource(
     if (shards.some(({ info }) => info.get('run_id') === primary.info.get('run_id'))) {
       refuse(`${name} is a node of the cluster that would import`);
     }
+    // Its min-replicas-to-write stops the reads of the last comparison too.
+    if (cutsOver && (primary.info.get('durable_mode') ?? 'off') !== 'off') {
+      refuse(`${name} has durable writes, so it cannot be fenced. Turn them off first`);
+    }
     if (primary.hasOpenSlots) refuse(`slots of ${name} are moving. Let that finish first`);
     const needed = [
       ['PSYNC', '?', '-1'],
@@ -149,28 +153,25 @@ export async function remarksOn(
   const questions = [
     ['ACL', 'USERS'],
     ['CONFIG', 'GET', ...SETTINGS],
-    ['MODULE', 'LIST'],
+    ['INFO', 'modules'],
   ];
   const [users, settings, modules] = await source.channel.exchange(primaries[0], questions);
   const [ownUsers, ownSettings, ownModules] = await target.channel.exchange(shard, questions);
-  const lacking = (reply: unknown, own: unknown, name: (item: unknown) => string): string[] => {
-    const present = listOf(own).map(name);
-    return listOf(reply)
-      .map(name)
-      .filter((one) => !present.includes(one));
-  };
+  const lacking = (names: string[], own: string[]) => names.filter((one) => !own.includes(one));
   const [wanted, present] = [settings, ownSettings].map(fieldsOf);
   const differing = SETTINGS.filter((name) => wanted.has(name) && present.has(name))
     .map((name) => [name, textOf(wanted.get(name)), textOf(present.get(name))])
     .filter(([, one, other]) => [...one].sort().join() !== [...other].sort().join())
     .map(([name, one, other]) => `${name} is "${one}" at the source and "${other}" here`);
-  const moduleName = (item: unknown) => textOf(fieldsOf(item).get('name'));
   const lists: [string, string[]][] = [
-    ['The cluster lacks these users', lacking(users, ownUsers, textOf)],
+    [
+      'The cluster lacks these users',
+      lacking(listOf(users).map(textOf), listOf(ownUsers).map(textOf)),
+    ],
     ['Settings differ', differing],
     [
       'The import stops at a value of these modules',
-      lacking(modules, ownModules, moduleName).filter((name) => name !== 'lua'),
+      lacking(extensionsOf(modules), extensionsOf(ownModules)),
     ],
     [
       'Clients of the source have used commands that the cluster lacks',

@@ -1,7 +1,7 @@
 // The connection on which the tool is a replica of one primary of the source. It reads ahead, so the source need not keep the bytes.
 
 import { ServerConnection } from '@slotmesh/connect';
-import { type ImportPosition, SyncAnswer } from '@slotmesh/migration/internal';
+import { extensionsOf, type ImportPosition, SyncAnswer } from '@slotmesh/migration/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { concatBytes, type Info, infoOf } from '@slotmesh/resp/internal';
 import { checkPeer } from '../connections.ts';
@@ -57,12 +57,16 @@ export class SourceLink {
     const connection = this.#connection;
     const name = nameOf(this.server);
     const other = await checkPeer(connection, [this.server], SILENCE_MS_MAX);
-    const reply = other ?? (await connection.call(['INFO', 'replication'], SILENCE_MS_MAX));
+    const reply =
+      other ?? (await connection.call(['INFO', 'replication', 'modules'], SILENCE_MS_MAX));
     const error = errorOf(reply, name, 'INFO');
     if (error !== null) throw error;
     const info = infoOf(reply);
     requireHistory(name, info, positions);
-    for (const command of GREETING) await connection.call(command, SILENCE_MS_MAX);
+    // A slotmesh would refuse its clients' writes of an extension that a replica has not announced.
+    const extensions = extensionsOf(reply).map((one) => ['REPLCONF', 'capa', `extension:${one}`]);
+    for (const command of [...GREETING, ...extensions])
+      await connection.call(command, SILENCE_MS_MAX);
     const known = positions.flatMap((one) => (one !== null && isInHistory(info, one) ? [one] : []));
     const from = known.length === positions.length ? Math.min(...known.map((p) => p.offset)) : -1;
     const history = String(info.get('master_replid'));

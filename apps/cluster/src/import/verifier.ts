@@ -22,9 +22,12 @@ const KEYS_PER_BATCH = 500;
 /** A scan pauses for a round when this many keys wait, so that they take little memory. */
 const WAITING_KEYS_HIGH = 100_000;
 const WAITING_KEYS_MAX = 4_000_000;
-/** Writes are stopped only after a round as short as this. */
-const LAST_ROUND_MS_MAX = 400;
-const ROUNDS_MAX = 50;
+/** A further round would gain nothing after one that is as short as this, or hardly shorter than the one before. */
+const SHORT_ROUND_MS = 100;
+const SHRINKING_SHARE = 0.8;
+const ROUNDS_MAX = 30;
+/** The size of values is not known beforehand. So batches begin small, and grow while their values stay below this. */
+const BATCH_BYTES = 8 * 1024 * 1024;
 
 export interface VerifierParts {
   readonly source: Side;
@@ -42,6 +45,7 @@ export class Verifier {
   /** Keys whose last comparison has failed. */
   #suspects = new Map<string, Difference>();
   #voidReason: string | null = null;
+  #batchKeys = 1;
 
   constructor(parts: VerifierParts) {
     this.#parts = parts;
@@ -69,16 +73,19 @@ export class Verifier {
     });
   }
 
-  /** Compares the changed keys until a round is short. */
-  async converge(): Promise<void> {
+  /** Compares the changed keys until a round takes at most this long. */
+  async converge(roundMsMax: number): Promise<void> {
+    let tookMs = Number.POSITIVE_INFINITY;
     for (let rounds = 0; rounds < ROUNDS_MAX; rounds++) {
-      const startMs = performance.now();
+      const [startMs, formerMs] = [performance.now(), tookMs];
       await this.#round(true);
-      if (performance.now() - startMs <= LAST_ROUND_MS_MAX) return;
+      tookMs = performance.now() - startMs;
+      const isShortest = tookMs <= SHORT_ROUND_MS || tookMs > SHRINKING_SHARE * formerMs;
+      if (isShortest && tookMs <= roundMsMax) return;
     }
     throw new ImportError(
       'TIMED_OUT',
-      'the source changes keys faster than they can be compared. Cut over under less load',
+      `comparing the keys that keep changing takes ${Math.round(tookMs)} ms. Cut over under less load, or raise --stop-limit to more than twice that`,
     );
   }
 
@@ -143,11 +150,7 @@ export class Verifier {
       if (!byDatabase.has(database)) byDatabase.set(database, []);
       byDatabase.get(database)!.push(Buffer.from(id.slice(id.indexOf(':') + 1), 'latin1'));
     }
-    for (const [database, keys] of byDatabase) {
-      for (let i = 0; i < keys.length; i += KEYS_PER_BATCH) {
-        await this.#compare(database, keys.slice(i, i + KEYS_PER_BATCH));
-      }
-    }
+    for (const [database, keys] of byDatabase) await this.#compare(database, keys);
     await this.#catchUp();
     const real = [...this.#suspects].filter(([id]) => !this.#named.has(id));
     if (real.length > 0) throw dataDiffer(real.map(([, difference]) => difference));
@@ -155,6 +158,17 @@ export class Verifier {
 
   async #compare(database: number, keys: readonly Uint8Array[]): Promise<void> {
     this.check();
+    for (let at = 0; at < keys.length; this.check()) {
+      const batch = keys.slice(at, at + this.#batchKeys);
+      at += batch.length;
+      const bytes = await this.#compareBatch(database, batch);
+      const fitting = Math.ceil((batch.length * BATCH_BYTES) / (bytes + 1));
+      this.#batchKeys = Math.min(fitting, 2 * this.#batchKeys, 2 * KEYS_PER_BATCH);
+    }
+  }
+
+  /** Returns the size of the values. */
+  async #compareBatch(database: number, keys: readonly Uint8Array[]): Promise<number> {
     const { source, target } = this.#parts;
     const [wanted, found] = await all([source, target].map((one) => readKeys(one, database, keys)));
     for (const [i, key] of keys.entries()) {
@@ -162,6 +176,7 @@ export class Verifier {
       if (problem === null) continue;
       this.#suspects.set(idOf(database, key), { database, key: new Uint8Array(key), problem });
     }
+    return wanted.reduce((sum, { payload }) => sum + (payload?.length ?? 0), 0);
   }
 }
 

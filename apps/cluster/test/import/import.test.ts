@@ -5,10 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { eventually, until } from '../../../../scripts/testing/eventually.ts';
-import {
-  describeWithNewerServers,
-  VALKEY_9,
-} from '../../../../scripts/testing/newer-servers.ts';
+import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { Fleet, formCluster } from '../../../../scripts/testing/servers/fleet.ts';
 import {
@@ -67,7 +64,16 @@ async function pair(kind: ServerKind, ...directives: string[]) {
 
 function importing(target: ServerProcess, from: ServerProcess | string, ...flags: string[]) {
   const source = typeof from === 'string' ? from : from.address;
-  return ['import', target.address, '--from', source, ...flags];
+  // A busy machine must not make a cut-over give up.
+  const isPatient = flags.includes('--cut-over') && /:\d+$/.test(source);
+  return [
+    'import',
+    target.address,
+    '--from',
+    source,
+    ...(isPatient ? ['--stop-limit', '60'] : []),
+    ...flags,
+  ];
 }
 
 function follow(target: ServerProcess, source: ServerProcess, ...flags: string[]) {
@@ -144,8 +150,11 @@ async function importsStandalone(kind: ServerKind, setUp: Words[], more: Words[]
 }
 
 describeWithNewerServers('an import from a newer server', (server) => {
-  const fields = [['HSET', 'fields', 'a', 1, 'b', 2], ['HPEXPIREAT', 'fields', FAR_MS, 'FIELDS', 1, 'a']];
-  const shortFields = [['HSETEX', 'fields', 'PX', 3, 'FIELDS', 1, 'short', 1]];
+  const fields = [
+    ['HSET', 'timed', 'a', 1, 'b', 2],
+    ['HPEXPIREAT', 'timed', FAR_MS, 'FIELDS', 1, 'a'],
+  ];
+  const shortFields = [['HSETEX', 'timed', 'PX', 3, 'FIELDS', 1, 'short', 1]];
 
   it('takes all data under writes', () => importsStandalone(server, fields, shortFields));
 });
@@ -259,6 +268,28 @@ describeWithRedis('an import', () => {
     await ledger.stop();
     expect(await source.call(...FENCE)).toContain('3');
     expect(await source.call('SET', 'a', 1)).toBe('OK');
+  });
+
+  it('lifts the fence while the cluster hangs, and cuts over when it is back', async () => {
+    const { source, target } = await pair(ours);
+    await source.call('JSON.SET', 'document', '$', '[1.5]');
+    let written: Promise<unknown> | undefined;
+    let hasPaused = false;
+    const { code, output } = await tool(
+      importing(target, source, '--cut-over', '--stop-limit', '2'),
+      (text) => {
+        if (text.startsWith('> Stop the writes') && !hasPaused) {
+          hasPaused = true;
+          target.pause();
+        } else if (text.startsWith('The source takes writes again')) {
+          const append = source.call('JSON.ARRAPPEND', 'document', '$', 2);
+          written ??= append.finally(() => target.resume());
+        }
+      },
+    );
+    expect([code, output]).toEqual([0, expect.stringContaining('exceeded the --stop-limit')]);
+    expect(await written).toEqual([2]);
+    expect(await target.call('JSON.GET', 'document')).toBe('[1.5,2]');
   });
 
   it('continues after a restart of the primary, and keeps its copy if the source is empty', async () => {

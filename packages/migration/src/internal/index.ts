@@ -3,8 +3,7 @@
 export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';
 export { addressText } from '../coordinator/cluster-access.ts';
-export { crossingsOf, crossingsText } from '../operator/admin/single-shard.ts';
-export { isSingleShard } from '../operator/admin/survey.ts';
+export { extensionsOf } from '../coordinator/extensions.ts';
 export {
   compareLibraries,
   LIST_LIBRARIES,
@@ -23,6 +22,8 @@ export {
   parseImportRecord,
 } from '../import/record.ts';
 export { ValueDigest } from '../import/value-digest.ts';
+export { crossingsOf, crossingsText } from '../operator/admin/single-shard.ts';
+export { isSingleShard } from '../operator/admin/survey.ts';
 export {
   type Caller,
   type Census,

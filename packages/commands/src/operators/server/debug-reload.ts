@@ -83,7 +83,7 @@ function load(context: CommandContext, chunks: readonly Uint8Array[]): void {
     bySlot: ports.cluster !== null,
     nowMs: context.nowMs,
     // Replicas and the file need a DEL for each key that expires.
-    keepsExpired: context.isPropagated,
+    keepsExpired: context.isPropagated || context.server.importState.isActive,
     takeFunctions: (codes) => scripts.replaceLibraries(codes),
   });
   for (const chunk of chunks) loader.push(chunk);

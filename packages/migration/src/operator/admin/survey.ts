@@ -88,6 +88,11 @@ const SETTINGS = [
   ...['maxmemory-policy', 'replica-read-only', 'replica-ignore-maxmemory', 'import-mode'],
 ];
 
+/** Whether the node has a part of the data of `slotmesh import`, and refuses clients until its cut-over. */
+export function isImporting({ report }: SurveyedNode): boolean {
+  return report?.info.get('import_active') === '1';
+}
+
 /** `min-replicas-to-write`; 0 if it is not known. */
 export function replicasMinOf({ report }: LiveNode): number {
   return Number(report.settings?.get('min-replicas-to-write') ?? 0);

@@ -6,7 +6,7 @@
 import { Run } from '../../coordinator/run.ts';
 import type { NodeAddress } from '../../coordinator/task.ts';
 import { carryOut, type Step } from '../admin/steps.ts';
-import { isLive, ownersOf, type SurveyedNode, survey } from '../admin/survey.ts';
+import { isImporting, isLive, ownersOf, type SurveyedNode, survey } from '../admin/survey.ts';
 import type { AdminTask } from '../admin/task.ts';
 import * as healing from './healing.ts';
 import { newestRecord, newRecord, REPLICAS_MAX, recording, type Shape } from './record.ts';
@@ -106,6 +106,7 @@ export class Steward {
       healing.admitNewcomers,
       healing.awaitQuiet,
       reshaping.turnDurableOn,
+      ({ owners }) => (owners.some(isImporting) ? waitFor('the cut-over of the import') : []),
       reshaping.buildShards,
       (situation) => reshaping.moveSlots(situation, run),
       reshaping.dissolveEmptyShards,

@@ -15,7 +15,14 @@ import { briefly } from '../../plan/wording.ts';
 import { AdminError, refuse } from '../admin/errors.ts';
 import { listOf } from '../admin/node-names.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
-import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
+import {
+  isImporting,
+  isLive,
+  type LiveNode,
+  ownersOf,
+  survey,
+  surveyWhole,
+} from '../admin/survey.ts';
 import type { AdminTask, Download } from '../admin/task.ts';
 import {
   type BackupFolder,
@@ -51,7 +58,9 @@ export function* backup(run: Run, folder: BackupFolder): ClusterTask<Operation> 
     refuse(`${folder.path} has other RDB files but no ${MANIFEST_FILE}. Choose another directory`);
   }
   const job = new Backup(run, folder, manifest?.shards ?? []);
-  yield* surveyWhole(run.cluster);
+  if (ownersOf(yield* surveyWhole(run.cluster)).some(isImporting)) {
+    refuse('the cluster has only a part of its data until the cut-over of its import');
+  }
   const stages = yield* job.missingSteps();
   return { stages, replan: () => job.missingSteps(), whenDone: 'the backup is complete' };
 }

@@ -14,6 +14,7 @@ import { ADVICE, about } from './advice.ts';
 import { automationFindings } from './automation-health.ts';
 import { durableFindings } from './durable-health.ts';
 import type { Finding, FindingCode } from './finding.ts';
+import { importFindings } from './import-health.ts';
 import { mayHaveReplicas, nodeFindings } from './node-health.ts';
 import { placeFindings } from './place-health.ts';
 import { differentUsers } from './user-health.ts';
@@ -51,6 +52,7 @@ export function checkHealth(
     ...differentExtensions(live),
     ...live.flatMap((node) => nodeFindings(node, nodes)),
     ...automationFindings(live),
+    ...importFindings(live),
   ];
   const isFailure = ({ severity }: Finding) => Number(severity === 'failure');
   findings.sort((a, b) => isFailure(b) - isFailure(a));

@@ -39,6 +39,8 @@ export type FindingCode =
   | 'SAVE_FAILING'
   /** A node with `--join` cannot take its next step yet. */
   | 'AUTOMATION_WAITS'
+  /** A shard refuses commands on keys until the cut-over of its import. */
+  | 'IMPORT_UNFINISHED'
   | 'MEMORY_NEAR_LIMIT';
 
 /** Something that is wrong with a cluster. */

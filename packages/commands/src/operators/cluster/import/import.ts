@@ -110,12 +110,12 @@ function loaded(call: Call): void {
   const { context, args, reply } = call;
   const { importState } = context.server;
   const { part } = partOf(call);
-  const position = { history: printedOf(args, 5), offset: countAt(args, 6), database: 0 };
+  const place = { history: printedOf(args, 5), offset: countAt(args, 6) };
   const transfer = importState.transfers.get(part);
   if (!(transfer instanceof SnapshotImport)) throw wrongPosition('this node lacks the snapshot');
   importState.closeTransfer(part);
   if (!transfer.isDone) throw failure('the RDB file is incomplete');
-  setPosition(context, part, position);
+  setPosition(context, part, { ...place, database: transfer.streamDatabase });
   reply.simple('OK');
 }
 

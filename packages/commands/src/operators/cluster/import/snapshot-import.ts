@@ -5,6 +5,7 @@ import { BufferCell } from '@slotmesh/collections';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { ArenaFullError, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import { type RdbEntryHead, RdbError, type RdbEvent, RdbReader } from '@slotmesh/rdb';
+import { latin1 } from '../../../bytes/bytes.ts';
 import { CommandBuffer } from '../../../bytes/command-buffer.ts';
 import { DATABASE_FULL } from '../../../data/errors.ts';
 import { Rebuilder } from '../../../data/registry/rebuilder.ts';
@@ -17,6 +18,8 @@ import { failure } from './errors.ts';
 
 export class SnapshotImport implements ImportTransfer {
   receivedBytes = 0;
+  /** The database in which the stream behind the file begins. */
+  streamDatabase = 0;
   readonly #server: ServerState;
   readonly #slots: SlotSet;
   readonly #entries: FileEntries;
@@ -68,6 +71,9 @@ export class SnapshotImport implements ImportTransfer {
 
   /** The tool copies the function libraries, because a cluster may keep them equal on all nodes. */
   #take(event: RdbEvent): void {
+    if (event.kind === 'aux' && latin1(event.name) === 'repl-stream-db') {
+      this.streamDatabase = Number(/^\d{1,9}$/.exec(latin1(event.value))?.[0] ?? 0);
+    }
     if (event.kind === 'moduleAux') refuseModuleData(event);
     if (event.kind === 'slotImport') throw failure('slots were moving to the source');
     if (event.kind !== 'entry') return;

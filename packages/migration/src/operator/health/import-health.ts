@@ -1,0 +1,20 @@
+// A cluster that refuses its clients, because an import has not been cut over.
+
+import { listOf } from '../admin/node-names.ts';
+import { isImporting, type LiveNode, ownersOf } from '../admin/survey.ts';
+import { ADVICE } from './advice.ts';
+import type { Finding } from './finding.ts';
+
+export function importFindings(live: readonly LiveNode[]): Finding[] {
+  const nodes = ownersOf(live).filter(isImporting);
+  if (nodes.length === 0) return [];
+  return [
+    {
+      code: 'IMPORT_UNFINISHED',
+      severity: 'warning',
+      nodes: nodes.map(({ id }) => id),
+      message: `An import is under way at ${listOf(nodes)}, so commands on keys are refused.`,
+      advice: ADVICE.importUnfinished,
+    },
+  ];
+}
