@@ -11,6 +11,7 @@ import type { ClusterReply, ClusterTask } from './task.ts';
 /** The source code of each library, by name. */
 export type Libraries = ReadonlyMap<string, Uint8Array>;
 
+/** The command whose reply {@link librariesOf} reads. */
 export const LIST_LIBRARIES: Command = ['FUNCTION', 'LIST', 'WITHCODE'];
 
 /** Null if the node does not list them, as Redis before 7.0. */

@@ -3,6 +3,7 @@
 import { type RdbEntryHead, RdbReader } from '@slotmesh/rdb';
 import { DIGEST_LIMITS, ValueDigest } from './value-digest.ts';
 
+/** A key of the file, without its value. */
 export interface FileKey {
   readonly database: number;
   readonly key: Uint8Array;

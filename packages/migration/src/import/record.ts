@@ -18,6 +18,7 @@ export interface ImportPart {
   readonly position: ImportPosition | null;
 }
 
+/** The state of an import at one shard. */
 export interface ImportRecord {
   readonly version: 1;
   /** Equal on all shards of one import. */

@@ -10,6 +10,7 @@ import {
 } from '@slotmesh/rdb';
 import { extensionNameOf } from '@slotmesh/rdb/internal';
 
+/** Push the chunks of a file, and call `end`. */
 export class RdbCensus {
   /** The keys in the slots that count. */
   keys = 0;

@@ -6,6 +6,7 @@ import { latin1 } from '@slotmesh/resp';
 const LINE_FEED = 10;
 const HEADER_BYTES_MAX = 1024;
 
+/** Push the chunks of the answer until that returns true. */
 export class SyncAnswer {
   /** The error that the primary has sent in place of a file. */
   refusal: string | null = null;
