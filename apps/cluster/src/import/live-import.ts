@@ -184,7 +184,10 @@ class LiveImport {
       await Promise.all(background);
     }
     const { shards, offsets, stoppedAtMs } = verified;
-    await finish(this.#job, this.#record.id, offsets, shards);
+    await finish(this.#job, this.#record.id, offsets, shards).catch((error: unknown) => {
+      if (!(error instanceof ImportError)) throw error;
+      throw new ImportError(error.code, `${error.message}. The source is still fenced`);
+    });
     const writesStoppedMs = Math.round(performance.now() - stoppedAtMs);
     const text = `The cluster has the data and serves clients, ${writesStoppedMs} ms after the source was fenced. Point the clients at the cluster`;
     return { text, keysCompared: this.#keysCompared, writesStoppedMs };

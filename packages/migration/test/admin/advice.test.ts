@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { ADVICE } from '../../src/operator/health/advice.ts';
 import { checkHealth, type FindingCode } from '../../src/operator/index.ts';
 import { joined } from '../automation/joined.ts';
+import { Folder } from './folder.ts';
 import { LIBRARY, QUICK, Site } from './site.ts';
 
 interface Case {
@@ -404,6 +405,23 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.servers.advance(1000);
       yield site;
       site.operate({ name: 'automation', mode: 'resume' });
+      site.servers.advance(3000);
+    },
+  },
+  importUnfinished: {
+    code: 'IMPORT_UNFINISHED',
+    *scene() {
+      const site = joined(1, 2);
+      const slots = '0-16383';
+      const record = { version: 1, id: 'i', source: 'old', state: 'copying', slots, parts: [] };
+      const nodes = [0, 1, 2];
+      const words = ['CLUSTER', 'IMPORT', 'BEGIN', JSON.stringify(record)];
+      const primary = nodes.find((node) => site.call(node, ...words) === 'OK') as number;
+      site.servers.advance(61_000);
+      expect(JSON.stringify(site.findings())).toContain('waits for the cut-over of the import');
+      expect(() => site.operate({ name: 'backup', folder: new Folder() })).toThrow('cut-over');
+      yield site;
+      site.call(primary, 'CLUSTER', 'IMPORT', 'ABORT');
       site.servers.advance(3000);
     },
   },

@@ -41,8 +41,8 @@ export const ADVICE = {
   saveFailing:
     'See its log. Free space on its disk, or repair the permissions of its directory. Then repeat a failed BGSAVE or BGREWRITEAOF.',
   memoryShort: "Give it more memory, delete keys, or add a primary and run 'rebalance'.",
-  importUnfinished: "Finish it with 'import --cut-over', or delete it with 'import --abort'.",
   automationWaits: 'It then continues by itself.',
+  importUnfinished: "Finish it with 'import --cut-over', or delete it with 'import --abort'.",
   spreadReplicas: "Add a replica elsewhere with 'add-node --replica-of NODE'.",
   spreadKeepers:
     "Add a node in a third place with 'add-node --replica'. The keepers then spread by themselves.",
