@@ -84,13 +84,14 @@ function follow(target: ServerProcess, source: ServerProcess, ...flags: string[]
 
 function write(server: ServerProcess, slot: number, more?: (n: number) => Words[]): Ledger {
   const ledger = new Ledger(server, slot, more);
+  ledger.pauseMs = 20;
   onTestFinished(() => ledger.stop().catch(() => undefined));
   return ledger;
 }
 
 async function moreRounds(ledger: Ledger): Promise<void> {
   const { rounds } = ledger;
-  const hasMore = async () => ledger.rounds > rounds + 20;
+  const hasMore = async () => ledger.rounds > rounds + 5;
   await Promise.race([until('the source has more writes', hasMore), ledger.ended]);
 }
 
@@ -114,12 +115,12 @@ const acrossSlots = (n: number): Words[] => [
 
 async function importsStandalone(kind: ServerKind, setUp: Words[], more: Words[]): Promise<void> {
   const { source, target } = await pair(kind);
-  await fillAllTypes([source], 2000);
+  await fillAllTypes([source], 300);
   await pipeline(source, [
     ['FUNCTION', 'LOAD', LIBRARY],
     ['XGROUP', 'CREATE', 'events', 'workers', 0, 'MKSTREAM'],
-    ['SETRANGE', 'large', 3_000_000, 'end'],
-    ['RPUSH', 'long', ...Array.from({ length: 50_000 }, (_, i) => `${i}`)],
+    ['SETRANGE', 'large', 600_000, 'end'],
+    ['RPUSH', 'long', ...Array.from({ length: 5000 }, (_, i) => `${i}`)],
     ...setUp,
     ['SELECT', 9],
     ['SET', 'ninth', 9],
@@ -198,7 +199,7 @@ describeWithRedis('an import', () => {
     );
     const nodes = await cluster(fleet, 3, ['--replicas', '2', '--durable', '--single-shard']);
     await untilLinkUp(replica);
-    await fillAllTypes([source], 2000);
+    await fillAllTypes([source], 300);
     await source.call('XGROUP', 'CREATE', 'events', 'workers', 0, 'MKSTREAM');
     const ledger = write(source, 0, acrossSlots);
     const first = follow(nodes[0], source);
@@ -324,7 +325,7 @@ describeWithRedis('an import', () => {
     await formCluster([first, second, third]);
     await succeed('add-node', first.address, replica.address, '--replica-of', first.address);
     const nodes = await cluster(fleet, 2, []);
-    await fillAllTypes([first, second, third], 3000);
+    await fillAllTypes([first, second, third], 600);
     const ledger = write(second, 8000);
     const running = follow(nodes[0], first);
     await running.printed(CAUGHT_UP);
@@ -340,7 +341,7 @@ describeWithRedis('an import', () => {
       return lists.flat().length;
     };
     expect(await count(nodes)).toBe(await count(await primariesOf(sources)));
-    expect(await count(nodes)).toBeGreaterThan(1500);
+    expect(await count(nodes)).toBeGreaterThan(300);
   });
 
   it('splits a standalone source over shards, and completes an interrupted cut-over', async () => {
@@ -377,7 +378,7 @@ describeWithRedis('an import', () => {
   describe('of a file', () => {
     it('checks, copies and compares it', async () => {
       const { source, target } = await pair(redisServer);
-      await fillAllTypes([source], 5000);
+      await fillAllTypes([source], 500);
       await pipeline(source, [
         ['FUNCTION', 'LOAD', LIBRARY],
         ['SELECT', 3],

@@ -96,8 +96,8 @@ export async function primariesOf(servers: readonly ServerProcess[]): Promise<Se
 /** Writes to one primary until that refuses, and knows what it has acknowledged. None of its writes may run twice. */
 export class Ledger {
   rounds = 0;
-  /** When the first write was refused. */
-  refusedAtMs = 0;
+  /** Between two rounds. */
+  pauseMs = 2;
   readonly ended: Promise<void>;
   readonly #tag: string;
   #count = '';
@@ -136,10 +136,9 @@ export class Ledger {
       const error = replies.find((one) => one instanceof ReplyError);
       if (error !== undefined) {
         assert.match(`${commands[replies.indexOf(error)]}: ${asText(error)}`, /NOREPLICAS/);
-        this.refusedAtMs = performance.now();
         return;
       }
-      await delay(2);
+      await delay(this.pauseMs);
     }
   }
 
