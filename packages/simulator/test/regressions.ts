@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 97_000_182,
+    settings: { judge: 'durable', singleShard: true, configured: true },
+    what: 'N12: the replica of a cut-off primary named no node that knew the successor, so node-redis stayed',
+  },
+  {
     seed: 94_000_374,
     settings: { join: true },
     what: 'F4: `scale` let the address of a dead node stop, where a new node had got slots meanwhile',

@@ -17,6 +17,9 @@ export function doubtedPrimaries(topology: Topology, records: readonly ShardReco
     const record = records.find(({ slots }) => slots.intersects(topology.slotsOf(primary)));
     if (record === undefined) return false;
     if (isLost(primary) || record.leader !== topology.idOf(primary)) return true;
+    // Another node follows a lost replica, so that one has been promoted.
+    const isFollowed = (node: NodeIndex) => isLost(node) && topology.replicasOf(node).length > 0;
+    if (topology.replicasOf(primary).some(isFollowed)) return true;
     const lostKeepers = record.keepers.filter((id) => isLost(topology.find(id)));
     return 2 * lostKeepers.length > record.keepers.length;
   });
