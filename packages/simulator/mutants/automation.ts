@@ -84,8 +84,8 @@ export const AUTOMATION: readonly Mutant[] = [
     edits: [
       {
         file: `${RULES}/founding.ts`,
-        find: 'create(run, record.replicas, isDurable)',
-        replace: 'create(run, record.replicas, false)',
+        find: 'replicas: record.replicas, durable: isDurable',
+        replace: 'replicas: record.replicas, durable: false',
       },
     ],
     options: { ...runs([]), faultyMs: 2000 },

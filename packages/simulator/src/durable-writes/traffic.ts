@@ -241,6 +241,13 @@ export class Traffic {
     return waiting;
   }
 
+  /** A single shard refuses to cross slots while another node claims some, which only ADDSLOTS can cause. */
+  #refuses(reply: Reply): boolean {
+    if (!(reply instanceof ReplyError)) return false;
+    const mayBeSplit = this.#parts.world.history.commands.has('addSlots');
+    return REFUSES.test(reply.message) || (mayBeSplit && reply.message.startsWith('CROSSSLOT '));
+  }
+
   #record(history: KeyHistory, sending: Sending, reply: Reply | undefined) {
     const { operation } = sending;
     if (reply === undefined || isInDoubt(reply)) {
@@ -248,10 +255,7 @@ export class Traffic {
       return 'unknown';
     }
     const isAnnounced = Number.isFinite(sending.endedAt);
-    if (
-      !isAnnounced &&
-      (isRefusal(reply) || (reply instanceof ReplyError && REFUSES.test(reply.message)))
-    ) {
+    if (!isAnnounced && (isRefusal(reply) || this.#refuses(reply))) {
       history.refused(sending);
       return 'refused';
     }
