@@ -1,8 +1,8 @@
 // The package `slotmesh` with the other packages in a node_modules of its own, so that it installs without a registry.
 //
 // The files are the built ones in their usual places, so they find each other as they do when installed one by one. Only what a command or an
-// entry of `slotmesh` can reach is copied: the programs are bundles, so most modules are not needed a second time. The modules of `packages`
-// lose their comments and white space, as the bundles have. Declarations keep theirs.
+// entry of `slotmesh` can reach is copied: the programs are bundles, so most modules are not needed a second time. The modules of each of
+// `packages` are joined, as for CommonJS, because a small file takes a whole block. They lose their comments and white space. Declarations keep theirs.
 
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -14,6 +14,9 @@ const MAIN = 'apps/slotmesh';
 const PAGE = 'apps/dashboard/dist/page';
 /** The imports of our own files and packages, as the compiler and the bundler write them. */
 const IMPORT = /\b(?:from ?|import ?\(?|require\()["'`]((?:\.\.?|@slotmesh)\/[^"'`]+)["'`]/g;
+/** An ES module of one of `packages`, and one that may be an entry. */
+const MODULE = /^packages\/[^/]+\/dist\/(?!commonjs\/).*\.js$/;
+const ENTRY = /^packages\/[^/]+\/dist\/((testing|operator|extension|internal)\/)?index\.js$/;
 /** Names stay, for stack traces, and so do licences. @type {import('rolldown/utils').MinifyOptions} */
 const SPACE_ONLY = { compress: false, mangle: false, codegen: { legalComments: 'inline' } };
 
@@ -42,16 +45,43 @@ export async function assemble(target) {
   for (const name of readdirSync(join(root, PAGE))) files.add(`${PAGE}/${name}`);
   for (const manifest of manifestsOf(PAGE)) files.add(manifest);
   rmSync(target, { recursive: true, force: true });
+  /** @param {string} directory */
+  const homeOf = (directory) =>
+    join(target, directory === MAIN ? '' : `node_modules/${packages.get(directory)?.name}`);
+  const modules = [...files].filter((file) => MODULE.test(file));
+  for (const directory of new Set(modules.map(packageOf))) {
+    const entries = modules.filter((file) => packageOf(file) === directory && ENTRY.test(file));
+    await joinModules(directory, entries, homeOf(directory));
+  }
   for (const file of files) {
+    if (MODULE.test(file)) continue;
     const directory = packageOf(file);
-    const home = directory === MAIN ? '' : `node_modules/${packages.get(directory)?.name}`;
-    const copy = join(target, home, posix.relative(directory, file));
+    const copy = join(homeOf(directory), posix.relative(directory, file));
     cpSync(join(root, file), copy);
     if (!file.startsWith('packages/') || !file.endsWith('.js')) continue;
     const { code, errors } = minifySync(file, readFileSync(copy, 'utf8'), SPACE_ONLY);
     if (errors.length > 0) throw new Failure(`${file}: ${errors[0].message}`);
     writeFileSync(copy, code);
   }
+}
+
+/**
+ * Writes the entries of a package to their usual places below `home`, and what they share beside them.
+ *
+ * @param {string} directory
+ * @param {readonly string[]} entries
+ * @param {string} home
+ */
+async function joinModules(directory, entries, home) {
+  const { build } = await import('rolldown');
+  /** @param {string} file */
+  const nameOf = (file) => posix.relative(directory, file).replace(/\.js$/, '');
+  await build({
+    input: Object.fromEntries(entries.map((file) => [nameOf(file), join(root, file)])),
+    platform: 'node',
+    external: /^@slotmesh\//,
+    output: { dir: home, chunkFileNames: 'dist/shared-[name].js', minify: SPACE_ONLY },
+  });
 }
 
 /**
