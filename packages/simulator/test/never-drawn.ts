@@ -13,6 +13,8 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
   'A node does not start without its ACL file, and faults delete files.': `aclfile slotmesh-requirepass-overrides-aclfile`,
   'The runs with `join` set them.':
     'slotmesh-join slotmesh-shards slotmesh-replicas slotmesh-durable slotmesh-join-patience',
+  'No client of the simulator asks a Sentinel.':
+    'slotmesh-sentinel-port slotmesh-sentinel-name slotmesh-sentinel-announce-port slotmesh-sentinel-tls',
   'The workload needs these extensions.': 'slotmesh-json slotmesh-bloom',
   'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',
   'They are hidden, and have no effect.': `debug-context enable-debug-assert events-per-io-thread io-threads-always-active

@@ -63,7 +63,7 @@ const MODULE_WRITES = `
 
 /** The other tests of this file send them, or they are refused to clients, or only a cluster has them. */
 const NOT_IN_LISTS =
-  /^(restore|migrate|function\||xcfgset|xidmprecord|cluster\|flushslot|slotmesh\.patch)/;
+  /^(restore|migrate|function\||xcfgset|xidmprecord|cluster\|(flushslot|import)|slotmesh\.patch)/;
 
 const commandsOf = (text: string): string[][] =>
   text.split(';').map((line) => line.trim().split(' '));
