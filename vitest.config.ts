@@ -36,7 +36,8 @@ const shared = {
   // takes longer than the tests of most files.
   isolate: false,
   // Most tests end before heavily inlined code has paid for its compilation.
-  execArgv: ['--max-inlined-bytecode-size-cumulative=300'],
+  // The workers outnumber the cores, so a parallel garbage collection would mostly wait for its helpers.
+  execArgv: ['--max-inlined-bytecode-size-cumulative=300', '--single-threaded-gc'],
   // packages/simulator/test/support/built.ts
   server: { deps: { external: [...native, /\/packages\/simulator\/dist\//] } },
 };
