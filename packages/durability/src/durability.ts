@@ -214,7 +214,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       if (record?.shard !== this.record?.shard || !holdsReplies) this.#campaign = null;
       this.#leader = null;
       this.#guard = holdsReplies ? new SlotGuard(this.#context) : null;
-      this.#resignation = holdsReplies ? new Resignation(this.#context) : null;
+      const wasReplica = this.record !== null && !this.holdsReplies;
+      this.#resignation = holdsReplies ? new Resignation(this.#context, wasReplica) : null;
       this.#lag = new Lag(0);
     }
     this.record = record;

@@ -21,11 +21,14 @@ export class Resignation {
   /** The members have confirmed a mark of this primary. */
   hasServed = false;
   readonly #context: Context;
+  readonly #isSuccessor: boolean;
   #diskMs = 0;
   #stalledMs = 0;
 
-  constructor(context: Context) {
+  /** `isSuccessor`: the node was a replica until now, and has not only restarted. */
+  constructor(context: Context, isSuccessor: boolean) {
     this.#context = context;
+    this.#isSuccessor = isSuccessor;
   }
 
   /** Whether a deadline may be near. */
@@ -55,8 +58,12 @@ export class Resignation {
     if (stall.cause === 'keepers' || !hasQuorum(record, (node) => running.has(node))) {
       return this.hasServed ? 0 : FIRST_WAIT_FACTOR * options.downAfterMs;
     }
-    // Enough replicas may run to serve without this node, and be unable to replicate from it.
-    const { length } = facts.replicas().filter((node) => running.has(node));
-    return this.hasServed && length > options.replicasMin ? options.downAfterMs : null;
+    // Enough replicas may run to serve without this node, and be unable to replicate from it. Those that it cannot reach may run too.
+    const replicas = facts.replicas();
+    const mayServe =
+      replicas.length > options.replicasMin && replicas.some((node) => running.has(node));
+    if (!mayServe) return null;
+    if (this.hasServed) return options.downAfterMs;
+    return this.#isSuccessor ? null : FIRST_WAIT_FACTOR * options.downAfterMs;
   }
 }

@@ -48,3 +48,14 @@ it.each([
     expect(resigns(a, 2 * downAfterMs)).toBe(isDue);
   },
 );
+
+it.each([
+  [['b'], true],
+  [[], false],
+])('resigns below its minimum if it reaches one of two replicas: %j', (reached, isDue) => {
+  const facts = { replicas: () => ['b', 'c'], reachableNodes: () => [...reached, 'k'] };
+  const a = leader({ replicasMin: 1, facts, records: [recordOf({ keepers: 'abk' })] });
+  a.write(9);
+  a.wait(2 * downAfterMs);
+  expect([a.machine.stall?.cause, resigns(a, 500)]).toEqual(['min-replicas', isDue]);
+});

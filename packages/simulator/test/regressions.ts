@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 98_000_158,
+    settings: { judge: 'durable', singleShard: true, configured: true },
+    what: 'N12: a primary below min-replicas-to-write did not resign, because it could not reach one of two working replicas',
+  },
+  {
     seed: 97_000_182,
     settings: { judge: 'durable', singleShard: true, configured: true },
     what: 'N12: the replica of a cut-off primary named no node that knew the successor, so node-redis stayed',
