@@ -36,8 +36,7 @@ const shared = {
   // takes longer than the tests of most files.
   isolate: false,
   // Most tests end before heavily inlined code has paid for its compilation.
-  // The workers outnumber the cores, so a parallel garbage collection would mostly wait for its helpers.
-  execArgv: ['--max-inlined-bytecode-size-cumulative=300', '--single-threaded-gc'],
+  execArgv: ['--max-inlined-bytecode-size-cumulative=300'],
   // packages/simulator/test/support/built.ts
   server: { deps: { external: [...native, /\/packages\/simulator\/dist\//] } },
 };
