@@ -9,7 +9,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { checkBytes } from '@slotmesh/crc16-slots/internal';
 import { BusDecodeError } from './errors.ts';
 import { hostField, idField } from './fields.ts';
-import { judgeFrame, wrongLength } from './frame.ts';
+import { badShortFrame, judgeFrame, wrongLength } from './frame.ts';
 import {
   GOSSIP_BYTES,
   Gossip,
@@ -38,6 +38,7 @@ import {
 } from './message.ts';
 import { copyBytes, readU64 } from './numbers.ts';
 import { readExtensions } from './ping-extensions.ts';
+import { isShortType } from './short/layout.ts';
 import type { SlotMemory } from './slot-memory.ts';
 
 /** A complete frame that {@link judgeFrame} let pass. */
@@ -77,26 +78,30 @@ export function decodeBusMessage(
       `a message of ${length} bytes, but ${bytes.length} were given`,
     );
   }
+  if (isShortType(view.getUint16(Header.type))) throw badShortFrame('only a BusDecoder reads it');
   return decodeFrame({ bytes, view, start: 0, end: length, memory: null, owned: false });
 }
 
 /** @throws BusDecodeError that drops the packet, or `BUS_OUT_OF_MEMORY` */
 export function decodeFrame(frame: Frame): BusMessage {
-  const { bytes, view, start } = frame;
+  const { view, start } = frame;
   const typeField = view.getUint16(start + Header.type);
   const type = typeField & ~LIGHT_BIT;
   const header = typeField >= LIGHT_BIT ? null : readHeader(frame);
   if (type === MessageType.publish || type === MessageType.publishShard)
     return readPublish(frame, type, header);
-  if (type === MessageType.module) return readModule(frame, header);
   // judgeFrame lets no other type have a light header.
-  if (header === null) throw wrongLength(type, frame.end - start);
-  const body = start + HEADER_BYTES;
+  if (header === null) return readModule(frame, null, start + LIGHT_HEADER_BYTES);
+  if (type <= MessageType.meet) return readPing(frame, type, header);
+  return readBody(frame, type, header, start + HEADER_BYTES);
+}
+
+/** Any message but PING, PONG, MEET and published ones. Its body begins at `body`, and has a length that fits the type. */
+export function readBody(frame: Frame, type: number, header: BusHeader, body: number): BusMessage {
+  const { bytes, view } = frame;
   switch (type) {
-    case MessageType.ping:
-    case MessageType.pong:
-    case MessageType.meet:
-      return readPing(frame, type, header);
+    case MessageType.module:
+      return readModule(frame, header, body);
     case MessageType.fail:
       return { kind: 'fail', header, node: idField.read(view, bytes, body) };
     case MessageType.failoverAuthRequest:
@@ -130,10 +135,7 @@ const BARE_KINDS: { readonly [type: number]: BareMessage['kind'] } = {
 };
 
 function readHeader({ bytes, view, start, memory }: Frame): BusHeader {
-  const state = bytes[start + Header.state];
-  if (state > 1) {
-    throw new BusDecodeError('BUS_BAD_STATE', `cluster state ${state} is neither ok nor fail`);
-  }
+  const clusterState = readClusterState(bytes[start + Header.state]);
   return {
     sender: idField.read(view, bytes, start + Header.sender),
     currentEpoch: readU64(view, start + Header.currentEpoch, 'the current epoch'),
@@ -143,18 +145,27 @@ function readHeader({ bytes, view, start, memory }: Frame): BusHeader {
       memory === null
         ? SlotSet.fromBitmap(bytes, start + Header.slots)
         : memory.read(view, bytes, start + Header.slots),
-    replicaOf: isZero(view, start + Header.replicaOf)
-      ? null
-      : idField.read(view, bytes, start + Header.replicaOf),
+    replicaOf: readOptionalId(view, bytes, start + Header.replicaOf),
     host: readHost(view, bytes, start + Header.host),
     port: view.getUint16(start + Header.port),
     altPort: view.getUint16(start + Header.altPort),
     busPort: view.getUint16(start + Header.busPort),
     flags: view.getUint16(start + Header.flags),
-    clusterState: state === 0 ? 'ok' : 'fail',
+    clusterState,
     messageFlags:
       bytes[start + Header.messageFlags] | (bytes[start + Header.messageFlags + 1] << 8),
   };
+}
+
+export function readClusterState(state: number): BusHeader['clusterState'] {
+  if (state > 1) {
+    throw new BusDecodeError('BUS_BAD_STATE', `cluster state ${state} is neither ok nor fail`);
+  }
+  return state === 0 ? 'ok' : 'fail';
+}
+
+export function readOptionalId(view: DataView, bytes: Uint8Array, offset: number): string | null {
+  return isZero(view, offset) ? null : idField.read(view, bytes, offset);
 }
 
 /** Whether the 40 bytes of an id are all zero. */
@@ -164,19 +175,15 @@ function isZero(view: DataView, offset: number): boolean {
 }
 
 /** A host; most headers have none, and that needs no look into the memory. */
-function readHost(view: DataView, bytes: Uint8Array, offset: number): string {
+export function readHost(view: DataView, bytes: Uint8Array, offset: number): string {
   return bytes[offset] === 0 ? '' : hostField.read(view, bytes, offset);
 }
 
 function readPing(frame: Frame, type: number, header: BusHeader): PingMessage {
   const { bytes, view, start, end } = frame;
-  const count = view.getUint16(start + Header.count);
   // judgeFrame made sure that the entries fit.
-  const gossipEnd = start + HEADER_BYTES + GOSSIP_BYTES * count;
-  const gossip: GossipEntry[] = new Array(count);
-  for (let i = 0; i < count; i++) {
-    gossip[i] = readGossipEntry(view, bytes, start + HEADER_BYTES + GOSSIP_BYTES * i);
-  }
+  const gossip = readGossip(frame, start + HEADER_BYTES);
+  const gossipEnd = start + HEADER_BYTES + GOSSIP_BYTES * gossip.length;
   let extensions: readonly PingExtension[] = NO_EXTENSIONS;
   if ((header.messageFlags & MessageFlag.extensionData) !== 0) {
     const extensionCount = view.getUint16(start + Header.extensions);
@@ -184,11 +191,21 @@ function readPing(frame: Frame, type: number, header: BusHeader): PingMessage {
   } else if (gossipEnd !== end) {
     throw wrongLength(type, end - start - HEADER_BYTES);
   }
-  const kind = type === MessageType.ping ? 'ping' : type === MessageType.pong ? 'pong' : 'meet';
-  return { kind, header, gossip, extensions };
+  return { kind: pingKindOf(type), header, gossip, extensions };
 }
 
-const NO_EXTENSIONS: readonly PingExtension[] = Object.freeze([]);
+export function pingKindOf(type: number): PingMessage['kind'] {
+  return type === MessageType.ping ? 'ping' : type === MessageType.pong ? 'pong' : 'meet';
+}
+
+export function readGossip({ bytes, view, start }: Frame, body: number): GossipEntry[] {
+  const count = view.getUint16(start + Header.count);
+  const gossip: GossipEntry[] = new Array(count);
+  for (let i = 0; i < count; i++) gossip[i] = readGossipEntry(view, bytes, body + GOSSIP_BYTES * i);
+  return gossip;
+}
+
+export const NO_EXTENSIONS: readonly PingExtension[] = Object.freeze([]);
 
 function readGossipEntry(view: DataView, bytes: Uint8Array, offset: number): GossipEntry {
   return {
@@ -218,9 +235,8 @@ function readPublish(frame: Frame, type: number, header: BusHeader | null): Publ
   };
 }
 
-function readModule(frame: Frame, header: BusHeader | null): ModuleMessage {
-  const { bytes, view, start, end } = frame;
-  const body = start + (header === null ? LIGHT_HEADER_BYTES : HEADER_BYTES);
+function readModule(frame: Frame, header: BusHeader | null, body: number): ModuleMessage {
+  const { bytes, view, end } = frame;
   const payload = body + MODULE_PREFIX_BYTES;
   if (payload + view.getUint32(body + MODULE_ID_BYTES) !== end) {
     throw wrongLength(MessageType.module, end - body);

@@ -6,13 +6,15 @@
 // being kept.
 
 import { checkBytes } from '@slotmesh/crc16-slots/internal';
-import { decodeFrame } from './decode.ts';
+import { decodeFrame, type Frame } from './decode.ts';
 import { BusDecodeError } from './errors.ts';
 import { judgeFrame } from './frame.ts';
 import { Header, PREFIX_BYTES } from './layout.ts';
 import { type BusLimits, DEFAULT_BUS_LIMITS } from './limits.ts';
 import type { BusMessage } from './message.ts';
 import { allocate } from './numbers.ts';
+import { isShortType } from './short/layout.ts';
+import { ShortReader } from './short/short-reader.ts';
 import { SlotMemory } from './slot-memory.ts';
 
 /**
@@ -29,7 +31,10 @@ const NOTHING_VIEW = new DataView(NOTHING.buffer);
  * so a claim that did not change is the same object.
  */
 export class BusDecoder {
+  /** The length of the frame of the last message. @internal */
+  frameBytes = 0;
   private readonly limits: BusLimits;
+  private readonly shortReader = new ShortReader();
   private readonly memory = new SlotMemory();
   /** The error that ended the stream. */
   private fatal: BusDecodeError | null = null;
@@ -128,7 +133,7 @@ export class BusDecoder {
         const end = start + length;
         this.position = end;
         const { chunk: bytes, chunkView: view, memory } = this;
-        return decodeFrame({ bytes, view, start, end, memory, owned: false });
+        return this.decode({ bytes, view, start, end, memory, owned: false });
       }
       this.wanted = length;
       this.judged = true;
@@ -146,7 +151,13 @@ export class BusDecoder {
     }
     const { gather: bytes, gatherView: view, wanted: end, memory } = this;
     this.dropGathered();
-    return decodeFrame({ bytes, view, start: 0, end, memory, owned: true });
+    return this.decode({ bytes, view, start: 0, end, memory, owned: true });
+  }
+
+  private decode(frame: Frame): BusMessage {
+    this.frameBytes = frame.end - frame.start;
+    const isShort = isShortType(frame.view.getUint16(frame.start + Header.type));
+    return isShort ? this.shortReader.read(frame) : decodeFrame(frame);
   }
 
   /** Moves bytes from the chunk to the gathered ones; true if all that are wanted are there. */

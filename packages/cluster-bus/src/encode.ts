@@ -43,55 +43,76 @@ import { checkNumber, U8_MAX, U16_MAX, U32_MAX, writeU16, writeU32, writeU64 } f
 import { prepareExtension, writeExtension } from './ping-extensions.ts';
 
 /** A frame under construction: zeroed memory of its exact length. */
-interface Frame {
+export interface Frame {
   readonly bytes: Uint8Array;
   readonly view: DataView;
 }
+
+/** Allocates a frame and writes its header. The body is its last `bodyBytes` bytes. */
+type Begin = (
+  type: number,
+  header: BusHeader | null,
+  bodyBytes: number,
+  extensionCount: number,
+) => Frame;
 
 /**
  * Encodes a message; the bytes are the caller's.
  * @throws BusEncodeError
  */
 export function encodeBusMessage(message: BusMessage): Uint8Array {
+  return encodeFrame(message, beginStandard);
+}
+
+/** @throws BusEncodeError */
+export function encodeFrame(message: BusMessage, begin: Begin): Uint8Array {
   switch (message.kind) {
     case 'ping':
     case 'pong':
     case 'meet':
-      return encodePing(message);
+      return encodePing(message, begin);
     case 'fail': {
-      const { bytes, view } = begin(MessageType.fail, message.header, FAIL_BYTES);
-      idField.write(view, HEADER_BYTES, message.node);
+      const { bytes, view } = begin(MessageType.fail, message.header, FAIL_BYTES, 0);
+      idField.write(view, bytes.length - FAIL_BYTES, message.node);
       return bytes;
     }
     case 'publish':
     case 'publishShard':
-      return encodePublish(message);
+      return encodePublish(message, begin);
     case 'failoverAuthRequest':
     case 'failoverAuthAck':
     case 'manualFailoverStart':
-      return begin(MessageType[message.kind], message.header, 0).bytes;
+      return begin(MessageType[message.kind], message.header, 0, 0).bytes;
     case 'update':
-      return encodeUpdate(message);
+      return encodeUpdate(message, begin);
     case 'module':
-      return encodeModule(message);
+      return encodeModule(message, begin);
     case 'failoverAuthNack': {
-      const { bytes, view } = begin(MessageType.failoverAuthNack, message.header, AUTH_NACK_BYTES);
-      writeU64(view, HEADER_BYTES, message.epoch, 'epoch');
-      bytes[HEADER_BYTES + 8] = checkNumber(message.reason, U8_MAX, 'reason');
+      const { header, epoch, reason } = message;
+      const { bytes, view } = begin(MessageType.failoverAuthNack, header, AUTH_NACK_BYTES, 0);
+      const body = bytes.length - AUTH_NACK_BYTES;
+      writeU64(view, body, epoch, 'epoch');
+      bytes[body + 8] = checkNumber(reason, U8_MAX, 'reason');
       return bytes;
     }
     case 'unknown':
-      return encodeUnknown(message);
+      return encodeUnknown(message, begin);
     default:
       return unknownKind(message);
   }
 }
 
-/**
- * Allocates a frame and writes its header: the full one, or the light one where `header` is null.
- */
-function begin(type: number, header: BusHeader | null, bodyBytes: number): Frame {
-  const length = (header === null ? LIGHT_HEADER_BYTES : HEADER_BYTES) + bodyBytes;
+/** Writes the full header, or the light one where `header` is null. */
+const beginStandard: Begin = (type, header, bodyBytes, extensionCount) => {
+  if (header === null) return newFrame(type | LIGHT_BIT, LIGHT_HEADER_BYTES + bodyBytes);
+  const frame = newFrame(type, HEADER_BYTES + bodyBytes);
+  writeHeader(frame.bytes, frame.view, header);
+  frame.view.setUint16(Header.extensions, extensionCount);
+  return frame;
+};
+
+/** Allocates a frame, and writes the fields that all frames have. */
+export function newFrame(typeField: number, length: number): Frame {
   if (length > U32_MAX) {
     throw new BusEncodeError('BUS_TOO_LONG', `a frame of ${length} bytes; the wire ends at 2^32`);
   }
@@ -100,8 +121,7 @@ function begin(type: number, header: BusHeader | null, bodyBytes: number): Frame
   view.setUint32(Header.signature, SIGNATURE);
   view.setUint32(Header.length, length);
   view.setUint16(Header.version, VERSION);
-  view.setUint16(Header.type, header === null ? type | LIGHT_BIT : type);
-  if (header !== null) writeHeader(bytes, view, header);
+  view.setUint16(Header.type, typeField);
   return { bytes, view };
 }
 
@@ -123,7 +143,7 @@ function writeHeader(bytes: Uint8Array, view: DataView, header: BusHeader): void
   bytes[Header.messageFlags + 1] = messageFlags >> 8;
 }
 
-function encodePing({ kind, header, gossip, extensions }: PingMessage): Uint8Array {
+function encodePing({ kind, header, gossip, extensions }: PingMessage, begin: Begin): Uint8Array {
   checkCount(gossip.length, 'gossip entries');
   checkCount(extensions.length, 'extensions');
   if (extensions.length > 0 && (header.messageFlags & MessageFlag.extensionData) === 0) {
@@ -135,13 +155,14 @@ function encodePing({ kind, header, gossip, extensions }: PingMessage): Uint8Arr
   const prepared = extensions.map(prepareExtension);
   const extensionBytes = prepared.reduce((sum, { length }) => sum + length, 0);
   const gossipBytes = GOSSIP_BYTES * gossip.length;
-  const { bytes, view } = begin(MessageType[kind], header, gossipBytes + extensionBytes);
+  const bodyBytes = gossipBytes + extensionBytes;
+  const { bytes, view } = begin(MessageType[kind], header, bodyBytes, extensions.length);
+  const body = bytes.length - bodyBytes;
   view.setUint16(Header.count, gossip.length);
-  view.setUint16(Header.extensions, extensions.length);
   for (let i = 0; i < gossip.length; i++) {
-    writeGossipEntry(view, HEADER_BYTES + GOSSIP_BYTES * i, gossip[i]);
+    writeGossipEntry(view, body + GOSSIP_BYTES * i, gossip[i]);
   }
-  let offset = HEADER_BYTES + gossipBytes;
+  let offset = body + gossipBytes;
   for (const extension of prepared) {
     writeExtension(view, bytes, offset, extension);
     offset += extension.length;
@@ -160,11 +181,11 @@ function writeGossipEntry(view: DataView, offset: number, entry: GossipEntry): v
   writeU16(view, offset + Gossip.altPort, entry.altPort, 'altPort');
 }
 
-function encodePublish({ kind, header, channel, message }: PublishMessage): Uint8Array {
+function encodePublish({ kind, header, channel, message }: PublishMessage, begin: Begin): Uint8Array {
   checkBytes(channel, 'a channel');
   checkBytes(message, 'a published message');
   const bodyBytes = PUBLISH_PREFIX_BYTES + channel.length + message.length;
-  const { bytes, view } = begin(MessageType[kind], header, bodyBytes);
+  const { bytes, view } = begin(MessageType[kind], header, bodyBytes, 0);
   const body = bytes.length - bodyBytes;
   view.setUint32(body, channel.length);
   view.setUint32(body + 4, message.length);
@@ -173,15 +194,16 @@ function encodePublish({ kind, header, channel, message }: PublishMessage): Uint
   return bytes;
 }
 
-function encodeUpdate({ header, configEpoch, node, slots }: UpdateMessage): Uint8Array {
-  const { bytes, view } = begin(MessageType.update, header, UPDATE_BYTES);
-  writeU64(view, HEADER_BYTES, configEpoch, 'configEpoch');
-  idField.write(view, HEADER_BYTES + 8, node);
-  bytes.set(slots.bitmap, HEADER_BYTES + 8 + ID_BYTES);
+function encodeUpdate({ header, configEpoch, node, slots }: UpdateMessage, begin: Begin): Uint8Array {
+  const { bytes, view } = begin(MessageType.update, header, UPDATE_BYTES, 0);
+  const body = bytes.length - UPDATE_BYTES;
+  writeU64(view, body, configEpoch, 'configEpoch');
+  idField.write(view, body + 8, node);
+  bytes.set(slots.bitmap, body + 8 + ID_BYTES);
   return bytes;
 }
 
-function encodeModule({ header, moduleId, type, payload }: ModuleMessage): Uint8Array {
+function encodeModule({ header, moduleId, type, payload }: ModuleMessage, begin: Begin): Uint8Array {
   checkBytes(moduleId, 'a module id');
   checkBytes(payload, 'the payload of a module');
   if (moduleId.length !== MODULE_ID_BYTES) {
@@ -191,7 +213,7 @@ function encodeModule({ header, moduleId, type, payload }: ModuleMessage): Uint8
     );
   }
   const bodyBytes = MODULE_PREFIX_BYTES + payload.length;
-  const { bytes, view } = begin(MessageType.module, header, bodyBytes);
+  const { bytes, view } = begin(MessageType.module, header, bodyBytes, 0);
   const body = bytes.length - bodyBytes;
   bytes.set(moduleId, body);
   view.setUint32(body + MODULE_ID_BYTES, payload.length);
@@ -200,11 +222,11 @@ function encodeModule({ header, moduleId, type, payload }: ModuleMessage): Uint8
   return bytes;
 }
 
-function encodeUnknown({ header, type, body }: UnknownMessage): Uint8Array {
+function encodeUnknown({ header, type, body }: UnknownMessage, begin: Begin): Uint8Array {
   if (type < UNKNOWN_TYPE_MIN) {
     throw new BusEncodeError('BUS_BAD_NUMBER', `type ${type} is known; it has a kind of its own`);
   }
-  const { bytes } = begin(checkNumber(type, TYPE_MAX, 'type'), header, body.length);
+  const { bytes } = begin(checkNumber(type, TYPE_MAX, 'type'), header, body.length, 0);
   bytes.set(body, HEADER_BYTES);
   return bytes;
 }

@@ -16,6 +16,8 @@ export type BusDecodeErrorCode =
   | 'BUS_TOO_LONG'
   /** No memory could be had for the part of the frame that arrived. Closes the link. */
   | 'BUS_OUT_OF_MEMORY'
+  /** A short frame is damaged. Closes the link, because the next short frames build on it. */
+  | 'BUS_BAD_SHORT_FRAME'
   /** A protocol version other than 1. */
   | 'BUS_BAD_VERSION'
   /** The length does not fit the type, or the lengths inside do not add up to it. */
@@ -38,6 +40,7 @@ const CLOSING: ReadonlySet<BusDecodeErrorCode> = new Set<BusDecodeErrorCode>([
   'BUS_BAD_LENGTH',
   'BUS_TOO_LONG',
   'BUS_OUT_OF_MEMORY',
+  'BUS_BAD_SHORT_FRAME',
 ]);
 
 /** A peer's bytes that are no message. */

@@ -17,12 +17,14 @@ import {
   LIGHT_HEADER_BYTES,
   MessageType,
   MODULE_PREFIX_BYTES,
+  PREFIX_BYTES,
   PUBLISH_PREFIX_BYTES,
   SIGNATURE,
   UPDATE_BYTES,
   VERSION,
 } from './layout.ts';
 import type { BusLimits } from './limits.ts';
+import { hasShortForm, isShortType, TYPE_MASK } from './short/layout.ts';
 
 /**
  * Reads the first 16 bytes of a frame, at `offset`, and gives the frame's length in bytes. Where
@@ -36,6 +38,7 @@ export function judgeFrame(view: DataView, offset: number, limits: BusLimits): n
   }
   const length = view.getUint32(offset + Header.length);
   const typeField = view.getUint16(offset + Header.type);
+  if (isShortType(typeField)) return judgeShortFrame(view, offset, limits);
   const light = typeField >= LIGHT_BIT;
   const type = typeField & ~LIGHT_BIT;
   const count = view.getUint16(offset + Header.count);
@@ -65,6 +68,22 @@ export function judgeFrame(view: DataView, offset: number, limits: BusLimits): n
   }
   checkBodyLength(type, length - headerBytes, count);
   return length;
+}
+
+/** Its header is shorter than the full one, by an amount that only the rest of the frame tells. */
+function judgeShortFrame(view: DataView, offset: number, limits: BusLimits): number {
+  const length = view.getUint32(offset + Header.length);
+  const type = view.getUint16(offset + Header.type) & TYPE_MASK;
+  const max = frameBytesMax(type, HEADER_BYTES, view.getUint16(offset + Header.count), limits);
+  if (!hasShortForm(type)) throw badShortFrame(`a message of type ${type} has none`);
+  if (length < PREFIX_BYTES || length > max) throw badShortFrame(`it has ${length} bytes`);
+  const version = view.getUint16(offset + Header.version);
+  if (version !== VERSION) throw badShortFrame(`it has version ${version}`);
+  return length;
+}
+
+export function badShortFrame(reason: string): BusDecodeError {
+  return new BusDecodeError('BUS_BAD_SHORT_FRAME', `a bad short frame: ${reason}`);
 }
 
 /**
@@ -102,7 +121,7 @@ function mayBeLight(type: number): boolean {
   );
 }
 
-function checkBodyLength(type: number, bodyBytes: number, count: number): void {
+export function checkBodyLength(type: number, bodyBytes: number, count: number): void {
   switch (type) {
     case MessageType.ping:
     case MessageType.pong:

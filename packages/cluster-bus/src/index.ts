@@ -17,6 +17,8 @@
  *   read as U+FFFD.
  * - **Extension 4** is a client's IPv4 address to Valkey and a secret to Redis 8. The decoder decides by its shape: 40 bytes are the
  *   secret unless they read exactly like a padded text.
+ * - **Short frames.** A slotmesh node sends them to a peer whose headers have `MessageFlag.shortFrames`. They leave out what the link has
+ *   carried before, so only a `BusDecoder` reads them. It returns the whole message. A damaged one closes the link.
  * - **Ownership.** Messages own their memory; a chunk may be overwritten once `next()` has returned undefined. Headers of one
  *   stream share the `SlotSet` for as long as its bits do not change, so an unchanged claim is the same object.
  *

@@ -43,6 +43,8 @@ export const MessageFlag = {
   steppedDown: 0x1000,
   /** The sender is a primary with durable writes. */
   durableWrites: 0x2000,
+  /** The sender reads short frames, which leave out what the last short frame of the link has said. */
+  shortFrames: 0x4000,
 } as const;
 
 /** What every message but the light ones says of its sender. */

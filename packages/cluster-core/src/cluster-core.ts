@@ -10,7 +10,7 @@ import {
   type MessageCounts,
   type ShareEntry,
 } from '@slotmesh/gossip';
-import { Gossip, type Probe } from '@slotmesh/gossip/internal';
+import { Agreement, Gossip, type Probe } from '@slotmesh/gossip/internal';
 import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import {
   checkInvariants,
@@ -535,6 +535,16 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** Whether this node has an open link to a member that is a node of this project. */
   reachesOwnKind(node: NodeIndex): boolean {
     return this.#gossip.reachesOwnKind(node);
+  }
+
+  /** Makes a feature's state part of what {@link agreesWith} compares. Equal states must have equal texts. @internal */
+  share(text: string): void {
+    this.#gossip.agreements.own.share(text);
+  }
+
+  /** Whether a member's last message has shown the same members, failures and shared state as this node has. @internal */
+  agreesWith(node: NodeIndex): boolean {
+    return this.#gossip.agreements.with(node) === Agreement.full;
   }
 
   /** Sends such a member a module's message. Nothing is sent to other servers. `onAnyLink`: on the member's link, if this node has none. */

@@ -109,6 +109,8 @@ export interface DurabilityFacts {
   isOfShard(node: string): boolean;
   /** The other nodes that run this machine and answer, the best keepers first. */
   reachableNodes(): readonly string[];
+  /** Whether a node is known to have the same chosen records as this one. Default: false. */
+  hasSameRecords?(node: string): boolean;
   /** Whether a node has failed, or has left the cluster. */
   isGone(node: string): boolean;
   /** Where a node runs, if that is known. Keepers are spread over machines and zones. */

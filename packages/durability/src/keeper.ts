@@ -53,7 +53,8 @@ export class Keeper {
     if (registers.all.size === 0 || (nowMs - this.#toldMs < PROBE_MS && !this.hasNews)) return;
     const nodes = facts.reachableNodes();
     const next = this.#toldCount++ % Math.max(nodes.length, 1);
-    for (const node of this.hasNews ? nodes : nodes.slice(next, next + 1)) this.tell(node);
+    const inTurn = nodes.slice(next, next + 1).filter((node) => !facts.hasSameRecords?.(node));
+    for (const node of this.hasNews ? nodes : inTurn) this.tell(node);
     this.#toldMs = nowMs;
     this.hasNews = false;
   }

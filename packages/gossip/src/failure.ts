@@ -11,6 +11,7 @@ import {
 } from '@slotmesh/topology';
 import { mayGossipAbout } from './messages/gossip-section.ts';
 import { buildHeader } from './messages/header.ts';
+import { Agreement } from './state/agreements.ts';
 import type { GossipContext } from './state/context.ts';
 import { FAIL_UNDO_MULTIPLIER } from './state/limits.ts';
 import { ProofSupport } from './state/peer-proofs.ts';
@@ -54,10 +55,28 @@ export function noteHealth(
     }
     return;
   }
+  context.reported.add(node);
   if (topology.addFailureReport(node, reporter, nowMs)) {
     noticeReport(context, 'failureReported', node, reporter);
   }
   markFailIfAgreed(context, node);
+}
+
+/** A member that agrees about the health of all nodes sends no entries about healthy ones. Its digest withdraws its reports. */
+export function withdrawReports(context: GossipContext, reporter: NodeIndex): void {
+  const { topology, agreements } = context;
+  if (!topology.isVoter(reporter) || agreements.with(reporter) !== Agreement.full) return;
+  for (const node of context.reported) {
+    const isHealthy = !topology.isPfail(node) && !topology.isFail(node);
+    if (isHealthy) noteHealth(context, node, reporter, false);
+  }
+}
+
+/** Runs once a second. */
+export function sweepReports(context: GossipContext): void {
+  for (const node of context.reported) {
+    if (reportCount(context, node) === 0) context.reported.delete(node);
+  }
 }
 
 function noticeReport(
@@ -86,11 +105,12 @@ export function markFailIfAgreed(context: GossipContext, node: NodeIndex): void 
 
 /**
  * Repeats a FAIL for a peer that was away at the time, and only suspects the node. Gossip leaves out a failed node that has no slots or
- * no address, so that peer would never collect a majority of reports.
+ * no address, and short messages have few entries. So that peer might never collect a majority of reports.
  */
 export function repeatFail(context: GossipContext, node: NodeIndex, peer: NodeIndex): void {
   const { topology, options, nowMs } = context;
-  if (!topology.isFail(node) || mayGossipAbout(context, node)) return;
+  if (!topology.isFail(node)) return;
+  if (mayGossipAbout(context, node) && !context.agreements.readsDigests(peer)) return;
   const link = topology.outboundLink(peer);
   const sinceMs = Math.max(topology.failTimeMs(node), topology.dataReceivedMs(node));
   if (link === NO_LINK || nowMs - sinceMs <= options.nodeTimeoutMs) return;
@@ -110,6 +130,7 @@ export function onFail(context: GossipContext, message: FailMessage): void {
   const reporter = topology.find(message.header.sender);
   if (reporter !== node && topology.isVoter(reporter)) {
     topology.addFailureReport(node, reporter, nowMs);
+    context.reported.add(node);
   }
   if (topology.isFail(node)) return;
   topology.markFail(node, nowMs);

@@ -38,6 +38,7 @@ import { bumpWithoutConsensus, takeEpoch } from './slots/config-epoch.ts';
 import { hasDisputedSlots } from './slots/disputed-slots.ts';
 import { ReleasedImports } from './slots/released-imports.ts';
 import { noteImport } from './slots/slot-defence.ts';
+import type { Agreements } from './state/agreements.ts';
 import { GossipContext, type GossipParts, randomId } from './state/context.ts';
 import type { GossipEffect, GossipInput, GossipNews, GossipOptions } from './state/contract.ts';
 import { stallLimitMs } from './state/limits.ts';
@@ -556,6 +557,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   /** Whether this node has an open link to a member that is a node of this project. */
   reachesOwnKind(node: NodeIndex): boolean {
     return reachesOwnKind(this.#context, node);
+  }
+
+  /** The digests of both nodes' tables. @internal */
+  get agreements(): Agreements {
+    return this.#context.agreements;
   }
 
   /** Sends such a member a module's message. Nothing is sent to other servers. */

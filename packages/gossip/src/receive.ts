@@ -6,6 +6,7 @@ import {
   type BusHeader,
   type BusMessage,
   MessageFlag,
+  NodeFlag,
   type PingMessage,
 } from '@slotmesh/cluster-bus';
 import { unreachable } from '@slotmesh/machine';
@@ -19,14 +20,16 @@ import {
 } from './addresses/address.ts';
 import { onSearchAnswer, searchedOn } from './addresses/name-search.ts';
 import { noteClaim } from './addresses/relocation.ts';
-import { noteReachable, onFail } from './failure.ts';
+import { noteReachable, onFail, withdrawReports } from './failure.ts';
 import { countsForLease } from './lease/lease-answers.ts';
 import { claimLink, comesFromNode, noteSupport } from './links/link-proof.ts';
 import { sendPing } from './links/ping.ts';
+import { noteQuestion } from './links/turns.ts';
 import { onOwnIdAnswer, onOwnIdPing } from './membership/duplicate-id.ts';
 import { acceptMeet, completeHandshake } from './membership/handshake.ts';
 import { copyFlags, isStaleConfig, updateRole } from './membership/role.ts';
 import { isOfOtherCluster } from './messages/cluster-id.ts';
+import { noteDigest } from './messages/digest.ts';
 import { processExtensions } from './messages/extensions.ts';
 import { isSaneEpoch, observeHeader, takeConfigEpoch } from './messages/header.ts';
 import { identityEntry } from './messages/process-identity.ts';
@@ -45,8 +48,7 @@ import { awaitProof } from './step-down.ts';
 
 /** Handles one message of a link. No message that a peer can send makes it throw. */
 export function receive(context: GossipContext, link: LinkId, message: BusMessage): void {
-  const { topology, links } = context;
-  if (!links.has(link)) {
+  if (!context.links.has(link)) {
     context.ignore('closedLink');
     return;
   }
@@ -57,11 +59,20 @@ export function receive(context: GossipContext, link: LinkId, message: BusMessag
     return;
   }
   const { header } = message;
-  if (header === null) {
-    receiveLight(context, link, message);
-    return;
-  }
+  if (header === null) receiveLight(context, link, message);
+  else receiveNamed(context, link, message, header);
+}
+
+/** Handles a message that names its sender. */
+function receiveNamed(
+  context: GossipContext,
+  link: LinkId,
+  message: BusMessage,
+  header: BusHeader,
+): void {
+  const { topology, links } = context;
   const sender = topology.find(header.sender);
+  if (isInbound(link) && links.nodeOf(link) === NO_NODE) context.claimedHeaders.set(link, header);
   if (sender === topology.self) {
     receiveFromSelf(context, link, message);
     return;
@@ -101,13 +112,16 @@ function receiveBelieved(
     return;
   }
   if (sender !== NO_NODE) {
-    if (isSignOfLife(context, link, sender)) {
-      context.topology.setDataReceived(sender, context.nowMs);
-      context.links.noteHeard(link, context.nowMs);
-    }
+    noteSignOfLife(context, link, sender);
     observeHeader(context, sender, header);
   }
   dispatch(context, link, sender, message);
+}
+
+function noteSignOfLife(context: GossipContext, link: LinkId, sender: NodeIndex): void {
+  if (!isSignOfLife(context, link, sender)) return;
+  context.topology.setDataReceived(sender, context.nowMs);
+  context.links.noteHeard(link, context.nowMs);
 }
 
 /**
@@ -224,19 +238,24 @@ function isPing(message: BusMessage): message is PingMessage {
 }
 
 /**
- * Handles a message with a light header, which does not name its sender. The link has to tell. This
- * node does not announce that it reads light headers, but accepts them. On a link of an unknown
- * node they cannot be handled, so the link is closed.
+ * Handles a message with a light header, which does not name its sender. The link has to tell. If
+ * that is not proven yet, the message gets the last header of the link, and waits like any other.
+ * A link that has had no header is closed.
  */
 function receiveLight(context: GossipContext, link: LinkId, message: BusMessage): void {
-  const { topology, links, nowMs } = context;
+  const { topology, links } = context;
   const sender = links.nodeOf(link);
+  const header = sender === NO_NODE ? context.claimedHeaders.get(link) : undefined;
+  if (header !== undefined) {
+    receiveNamed(context, link, { ...message, header }, header);
+    return;
+  }
   if (sender === NO_NODE || topology.hasStatus(sender, StatusBit.handshake)) {
     context.ignore('unknownSender');
     context.dropLink(link);
     return;
   }
-  topology.setDataReceived(sender, nowMs);
+  noteSignOfLife(context, link, sender);
   if (message.kind === 'publish' || message.kind === 'publishShard') deliver(context, message);
   else context.ignore('notForGossip');
 }
@@ -269,6 +288,7 @@ function receivePing(
   sender: NodeIndex,
   message: PingMessage,
 ): void {
+  if (sender !== NO_NODE) noteDigest(context, sender, message);
   if (message.kind === 'pong') {
     receivePong(context, link, sender, message);
     return;
@@ -280,6 +300,7 @@ function receivePing(
     else context.ignore('unknownSender');
     return;
   }
+  noteQuestion(context, sender);
   if (message.kind === 'ping') noteAddress(context, sender, link, message.header);
   learn(context, sender, message);
 }
@@ -380,6 +401,8 @@ function noteAnswer(
   const { topology, links, options, nowMs } = context;
   topology.setPongReceived(node, nowMs);
   topology.setPingSent(node, 0);
+  context.agreements.noteExchange(node, false, nowMs);
+  links.setReadsLight(link, (header.flags & NodeFlag.lightPublish) !== 0);
   const sentMs = links.notePong(link);
   if (sentMs !== 0) {
     if (countsForLease(context, header)) topology.setPingAnswered(node, sentMs);
@@ -397,6 +420,7 @@ function learn(context: GossipContext, sender: NodeIndex, message: PingMessage):
   if (message.extensions.length > 0) context.noteKnownBy(sender);
   processExtensions(context, sender, message);
   mergeGossip(context, sender, message.gossip);
+  if (context.reported.size > 0) withdrawReports(context, sender);
 }
 
 /** Takes over what a member says about itself. */

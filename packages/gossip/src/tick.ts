@@ -2,14 +2,18 @@
 // second. Then, for every member: replace a dead link, send a ping if one is due, and mark the
 // member as pfail if it does not answer.
 
+import type { BusHeader } from '@slotmesh/cluster-bus';
 import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { searchByName } from './addresses/name-search.ts';
 import { followClaims } from './addresses/relocation.ts';
-import { detectPfail } from './failure.ts';
+import { detectPfail, sweepReports } from './failure.ts';
+import { Collectors } from './links/collectors.ts';
 import { sendPing } from './links/ping.ts';
+import { Turns, takesTurns, turnMsMin } from './links/turns.ts';
 import { checkDuplicates } from './membership/duplicate-id.ts';
 import { watchHandshake } from './membership/handshake.ts';
 import { MeetRetries } from './membership/meet-retries.ts';
+import { buildHeader, haveSameClaim } from './messages/header.ts';
 import { watchComparison } from './offset-comparison.ts';
 import { renewEpoch } from './slots/epoch-renewal.ts';
 import { watchMajority } from './slots/slot-defence.ts';
@@ -21,6 +25,7 @@ import {
   RANDOM_PING_SAMPLES,
   RECONNECT_PAUSE_MS_MAX,
   RECONNECT_PAUSE_MS_MIN,
+  RECONNECT_PAUSE_MS_PER_NODE,
   stallLimitMs,
 } from './state/limits.ts';
 import { watchStepDown } from './step-down.ts';
@@ -61,6 +66,10 @@ export class Ticker {
   #connectCursor = 0;
   readonly #reconnects = new Map<NodeIndex, Reconnect>();
   readonly #meetRetries = new MeetRetries();
+  readonly #turns = new Turns();
+  readonly #collectors = new Collectors();
+  /** This node's header at the last tick. */
+  #header: BusHeader | null = null;
 
   constructor(nowMs: number) {
     this.lastTickMs = nowMs;
@@ -77,13 +86,26 @@ export class Ticker {
       context.blacklist.expire(context.nowMs);
       this.#meetRetries.sweep(context);
       this.#sweepReconnects(context);
+      sweepReports(context);
       if (!isStalled) searchByName(context);
     }
     if (context.comparesUntilMs !== 0 && !isStalled) watchComparison(context);
     if (context.duplicates.isActive) checkDuplicates(context);
     if (context.votesAgainstUs.size > 0) renewEpoch(context);
     if (context.sightings.size > 0 && !isStalled) followClaims(context);
+    this.#watchOwnClaim(context);
+    const { topology } = context;
+    const { pfailCount } = topology;
     this.#watchMembers(context, isStalled);
+    if (topology.pfailCount > 0) this.#collectors.report(context, topology.pfailCount > pfailCount);
+  }
+
+  /** Not every change of this node's slots or config epoch is broadcast. It must not wait for the next turn. */
+  #watchOwnClaim(context: GossipContext): void {
+    const header = buildHeader(context);
+    const isSame = this.#header === null || haveSameClaim(this.#header, header);
+    if (!isSame || !context.options.shortMessages) context.agreements.doubtAll();
+    this.#header = header;
   }
 
   /** Time since the last tick that the process cannot account for. */
@@ -153,7 +175,10 @@ export class Ticker {
     // Counts as a ping, so that an unreachable node becomes pfail.
     if (topology.pingSentMs(node) === 0) topology.setPingSent(node, nowMs);
     const former = this.#reconnects.get(node)?.pauseMs ?? RECONNECT_PAUSE_MS_MIN / 2;
-    const pauseMs = Math.min(former * 2, RECONNECT_PAUSE_MS_MAX);
+    const sharedMs = this.#reconnects.size * RECONNECT_PAUSE_MS_PER_NODE;
+    // A node that is back has to be found before it counts as failing.
+    const crowdedMs = Math.min(sharedMs, context.options.nodeTimeoutMs / 2);
+    const pauseMs = Math.min(former * 2, Math.max(RECONNECT_PAUSE_MS_MAX, crowdedMs));
     this.#reconnects.set(node, { pauseMs, nextMs: nowMs + pauseMs });
     context.connect(node, topology.addressOf(node));
   }
@@ -171,9 +196,10 @@ export class Ticker {
     const { topology, nowMs } = context;
     const { self } = topology;
     const { lease, nodeTimeoutMs } = context.options;
-    const silentMsMax = pingIntervalMs(context.options);
+    const silentMsMax = turnMsMin(context);
     // A primary without slots needs the lease as well, to receive its first keys.
     const leasePingMs = lease && topology.isPrimary(self) ? nodeTimeoutMs / 4 : 0;
+    this.#turns.begin(context, leasePingMs !== 0);
     for (let i = 0; i < topology.indexLimit; i++) {
       const node = i as NodeIndex;
       const status = topology.statusOf(node);
@@ -185,7 +211,7 @@ export class Ticker {
       // After a pause its answers may be unread.
       if (!isStalled) recycleLink(context, node);
       const isUrgent = isStalled || topology.pingAnsweredMs(node) < this.answersNeededMs;
-      if (pingIfDue(context, node, leasePingMs, isUrgent)) continue;
+      if (pingIfDue(context, node, leasePingMs, isUrgent, this.#turns)) continue;
       if (!isStalled) detectPfail(context, node);
     }
   }
@@ -216,24 +242,27 @@ function recycleLink(context: GossipContext, node: NodeIndex): void {
 /**
  * Pings a member that has been silent for half a node timeout. A primary pings voters twice as
  * often, whatever gossip says about them, because only answers to its own pings extend its lease.
- * After a pause it does so at once.
+ * After a pause it does so at once. A member that takes turns needs fewer pings: see turns.ts.
  */
 function pingIfDue(
   context: GossipContext,
   node: NodeIndex,
   leasePingMs: number,
   isUrgent: boolean,
+  turns: Turns,
 ): boolean {
   const { topology, links, options, nowMs } = context;
   const link: LinkId = topology.outboundLink(node);
   if (link === NO_LINK || topology.pingSentMs(node) !== 0) return false;
   const silentMs = nowMs - topology.pongReceivedMs(node);
-  let isDue = silentMs > pingIntervalMs(options);
-  if (!isDue && leasePingMs !== 0 && topology.isVoter(node)) {
+  const isForLease = leasePingMs !== 0 && topology.isVoter(node);
+  const hasTurns = takesTurns(context, node);
+  let isDue = hasTurns ? turns.isDue(context, node, isForLease) : silentMs > pingIntervalMs(options);
+  if (!isDue && isForLease) {
     const answeredMs = topology.pingAnsweredMs(node);
     // The voters have to hear of an election soon: see succession.ts.
     const isNews = topology.succession !== null && answeredMs < topology.succession.sinceMs;
-    isDue = isUrgent || isNews || nowMs - answeredMs >= leasePingMs;
+    isDue = isUrgent || isNews || (!hasTurns && nowMs - answeredMs >= leasePingMs);
   }
   if (!isDue || !links.isUp(link)) return false;
   sendPing(context, link, 'ping');

@@ -1,6 +1,7 @@
 // One connection of the cluster bus, with its number and the beginning of a message that has not arrived completely.
 
 import { BusDecoder, type BusMessage, encodeBusMessage } from '@slotmesh/cluster-bus';
+import { ShortEncoder } from '@slotmesh/cluster-bus/internal';
 import type { LinkId } from '@slotmesh/topology';
 import type { BusConnection, BusHandler, BusOutput, Timer } from './bus-host.ts';
 
@@ -9,7 +10,9 @@ export interface BusCodec {
   /** Whether the messages of one turn may leave in one piece. */
   readonly joinsMessages: boolean;
   encode(message: BusMessage): Uint8Array;
-  decoder(): Pick<BusDecoder, 'push' | 'next'>;
+  decoder(): Pick<BusDecoder, 'push' | 'next'> & { readonly frameBytes?: number };
+  /** Makes the encoder of one link's short frames. Default: no short frames are sent. @internal */
+  shortEncoder?(): Pick<ShortEncoder, 'encode'>;
 }
 
 /** The wire format of Redis. */
@@ -17,6 +20,7 @@ export const BUS_CODEC: BusCodec = {
   joinsMessages: true,
   encode: encodeBusMessage,
   decoder: () => new BusDecoder(),
+  shortEncoder: () => new ShortEncoder(),
 };
 
 /** What a link reports to the bus. */
@@ -35,6 +39,9 @@ export class BusLink implements BusHandler {
   isDestroyed = false;
   /** The peer has refused the connection. */
   isRefused = false;
+  /** The last header from the peer has said so. */
+  readsShortFrames = false;
+  shortEncoder: Pick<ShortEncoder, 'encode'> | undefined = undefined;
   /** Ends an attempt to connect that takes too long. */
   timer: Timer | null = null;
   readonly #listener: LinkListener;

@@ -1,7 +1,8 @@
-// Hot path (per message). The links of the cluster bus: numbers them, decodes what arrives, and encodes what is sent, once
-// for all nodes that it goes to.
+// Hot path (per message). The links of the cluster bus: numbers them, decodes what arrives, and encodes what is sent.
+// A link uses short frames while the headers of both ends ask for them. The rules always see whole messages.
 
-import { BusDecodeError, type BusMessage, busMessageBytes } from '@slotmesh/cluster-bus';
+import { BusDecodeError, type BusMessage, busMessageBytes, MessageFlag } from '@slotmesh/cluster-bus';
+import { mayBeShort } from '@slotmesh/cluster-bus/internal';
 import type { LinkFacts, LinkId, NodeAddress } from '@slotmesh/topology';
 import { plainHost } from '../addresses/ip.ts';
 import type { GossipInput } from '../state/contract.ts';
@@ -118,16 +119,13 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     link.timer = host.time.after(connectTimeoutMs(), () => this.#drop(link));
   }
 
-  /** Sends on a link; dropped if the link is gone. The same message object in a row is encoded once. */
+  /** Sends on a link; dropped if the link is gone. */
   send(id: LinkId, message: BusMessage): void {
     const link = this.#links.get(id);
     if (link === undefined || link.isDestroyed) return;
-    if (message !== this.#encodedMessage) {
-      this.#encodedBytes = this.#parts.codec.encode(message);
-      this.#encodedMessage = message;
-    }
-    link.send(this.#encodedBytes);
-    const { length } = this.#encodedBytes;
+    const bytes = this.#encode(link, message);
+    link.send(bytes);
+    const { length } = bytes;
     this.byteCounts.all.sent += length;
     const traffic = this.byteCounts.of(message);
     if (traffic !== null) traffic.sent += length;
@@ -139,6 +137,20 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
       `Freeing outbound cluster link: ${waitingBytes} bytes wait, more than cluster-link-sendbuf-limit`,
     );
     link.destroy(); // the rules hear of it when the connection is closed
+  }
+
+  /** A full frame is encoded once for all links that get the same message object in a row. */
+  #encode(link: BusLink, message: BusMessage): Uint8Array {
+    const { codec } = this.#parts;
+    if (link.readsShortFrames && mayBeShort(message)) {
+      link.shortEncoder ??= codec.shortEncoder?.();
+      if (link.shortEncoder !== undefined) return link.shortEncoder.encode(message);
+    }
+    if (message !== this.#encodedMessage) {
+      this.#encodedBytes = codec.encode(message);
+      this.#encodedMessage = message;
+    }
+    return this.#encodedBytes;
   }
 
   /** Closes a link because the rules say so: they hear nothing of it any more. What was sent before still leaves. */
@@ -232,7 +244,9 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     }
     if (message === undefined) return false;
     const traffic = this.byteCounts.of(message);
-    if (traffic !== null) traffic.received += busMessageBytes(message);
+    if (traffic !== null) traffic.received += link.decoder.frameBytes ?? busMessageBytes(message);
+    const { header } = message;
+    if (header !== null) link.readsShortFrames = (header.messageFlags & MessageFlag.shortFrames) !== 0;
     if (this.dropFilter === DROP_NONE || !this.#isDropped(message)) {
       this.#parts.input({ kind: 'message', link: link.id, message });
       return true;

@@ -210,6 +210,7 @@ function attachInboundLink(context: GossipContext, node: NodeIndex, link: LinkId
   if (former === link) return;
   context.releaseInboundLink(link);
   if (former !== NO_LINK) context.dropLink(former);
+  context.claimedHeaders.delete(link);
   links.setNode(link, node);
   topology.setInboundLink(node, link);
 }

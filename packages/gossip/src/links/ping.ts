@@ -14,6 +14,7 @@ import { extensionsFor } from '../messages/extensions.ts';
 import { gossipSection } from '../messages/gossip-section.ts';
 import { buildHeader } from '../messages/header.ts';
 import { identityEntry, isDuplicateProbe } from '../messages/process-identity.ts';
+import { Agreement } from '../state/agreements.ts';
 import type { GossipContext } from '../state/context.ts';
 import { isInbound } from '../state/link-table.ts';
 import { ProofSupport } from '../state/peer-proofs.ts';
@@ -43,10 +44,15 @@ export function sendPing(
     if (isForLease && links.pingSentMs(link) === 0) links.setPingSent(link, nowMs);
     links.notePing(link);
   }
+  // A MEET with an empty gossip section would say that this node was reset.
+  if (kind === 'meet') context.agreements.doubt(receiver);
   const gossip = gossipSection(context, receiver);
   for (const entry of more) gossip.push(entry);
   if (kind !== 'pong' && isDuplicateProbe(context, receiver)) gossip.push(identityEntry(context));
-  if (context.options.clusterId) gossip.push(clusterIdEntry(context.options.clusterId));
+  // Only a node that does not know this one reads the cluster's id.
+  if (context.options.clusterId && context.agreements.with(receiver) === Agreement.none) {
+    gossip.push(clusterIdEntry(context.options.clusterId));
+  }
   context.send(link, {
     kind,
     // A PONG on this node's own link is a broadcast, not an answer.
@@ -92,6 +98,8 @@ export function greet(context: GossipContext, link: LinkId): void {
   const { topology, links } = context;
   const node = links.nodeOf(link);
   const pendingMs = topology.pingSentMs(node);
+  // Another process may be at the other end.
+  context.agreements.doubt(node);
   const { handshake, meet } = StatusBit;
   const isMet = topology.hasStatus(node, handshake) && topology.hasStatus(node, meet);
   const isProving = context.isMember(node) && context.proofs.support(node) !== ProofSupport.no;

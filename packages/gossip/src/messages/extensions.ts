@@ -6,6 +6,7 @@ import { NO_LABELS, NO_NODE, type NodeIndex, type NodeLabels, StatusBit } from '
 import type { GossipContext } from '../state/context.ts';
 import { BLACKLIST_TTL_S_MAX } from '../state/limits.ts';
 import { ProofSupport } from '../state/peer-proofs.ts';
+import { digestExtension } from './digest.ts';
 import { machineExtension, machineNameIn } from './machine-name.ts';
 
 /** Takes over the sender's extensions. A name that is missing is no longer set. */
@@ -140,10 +141,24 @@ export function extensionsFor(
   context: GossipContext,
   receiver: NodeIndex,
 ): readonly PingExtension[] {
-  const { topology, blacklist, nowMs } = context;
+  const { topology, blacklist, agreements } = context;
   if (receiver === NO_NODE || !topology.hasStatus(receiver, StatusBit.extensionsSupported)) {
     return NO_EXTENSIONS;
   }
+  if (!agreements.readsDigests(receiver)) return commonExtensions(context, receiver);
+  const digest = agreements.own.current;
+  // A ban's time to live changes by the second, and a node is not told of its own ban.
+  if (blacklist.size > 0) return [...commonExtensions(context, receiver), digestExtension(digest)];
+  const [labels, shardId] = [topology.labelsOf(topology.self), topology.shardIdOf(topology.self)];
+  const last = context.lastExtensions;
+  if (last?.digest === digest && last.labels === labels && last.shardId === shardId) return last.all;
+  const all = [...commonExtensions(context, receiver), digestExtension(digest)];
+  context.lastExtensions = { digest, labels, shardId, all };
+  return all;
+}
+
+function commonExtensions(context: GossipContext, receiver: NodeIndex): PingExtension[] {
+  const { topology, blacklist, nowMs } = context;
   const labels = topology.labelsOf(topology.self);
   const { hostname, nodename } = labels;
   const extensions: PingExtension[] = [];

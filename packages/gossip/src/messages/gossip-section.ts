@@ -3,10 +3,15 @@
 // As in Redis: a tenth of the known nodes, at least three, picked at random, and all nodes that are
 // pfail. So the time until a failure is known everywhere hardly depends on the size of the cluster.
 // Unlike Redis, pfail nodes without an address are included, or they would never become failed.
+//
+// A member that has sent the digest of its table gets less. If it knows the same members, it gets a few random nodes, and a limited
+// number of those that are pfail. If it also agrees about their health, it gets only a few failing ones, to renew the reports.
 
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import { type NodeIndex, StatusBit } from '@slotmesh/topology';
+import { Agreement } from '../state/agreements.ts';
 import type { GossipContext } from '../state/context.ts';
+import { FEW_ENTRIES, SUSPECTS_PER_MESSAGE_MAX } from '../state/limits.ts';
 import { addSightings } from './sightings.ts';
 
 export function gossipSection(context: GossipContext, receiver: NodeIndex): GossipEntry[] {
@@ -15,7 +20,9 @@ export function gossipSection(context: GossipContext, receiver: NodeIndex): Goss
   // All nodes but this one and the receiver.
   const most = size - 2;
   const share = Math.floor((size * (options.gossipPercent ?? 10)) / 100);
-  const wanted = Math.min(Math.max(3, share), most);
+  const agreement = context.agreements.with(receiver);
+  const limit = RANDOM_ENTRIES_MAX[agreement];
+  const wanted = Math.min(Math.max(3, share), most, limit);
   targets.begin(indexLimit);
   for (let tries = wanted * 3; tries > 0 && targets.count < wanted; ) {
     // As many as may be needed, so that their rows can be loaded together.
@@ -30,7 +37,27 @@ export function gossipSection(context: GossipContext, receiver: NodeIndex): Goss
     tries -= draws;
   }
   if (targets.count === 0 && wanted > 0) addFirst(context, receiver);
-  if (topology.pfailCount > 0) addFailing(context, receiver);
+  if (agreement === Agreement.none) {
+    if (topology.pfailCount > 0) addFailing(context, receiver);
+  } else if (topology.pfailCount > 0 || topology.census.reachableVoters < topology.census.voters) {
+    const count = agreement === Agreement.full ? FEW_ENTRIES : SUSPECTS_PER_MESSAGE_MAX;
+    addSomeFailing(context, receiver, count);
+  }
+  return entriesOfTargets(context, receiver);
+}
+
+/** By {@link Agreement}. */
+const RANDOM_ENTRIES_MAX: readonly number[] = [Number.POSITIVE_INFINITY, FEW_ENTRIES, 0];
+
+/** All nodes that are pfail, and no others. */
+export function suspectsSection(context: GossipContext, receiver: NodeIndex): GossipEntry[] {
+  context.targets.begin(context.topology.indexLimit);
+  addFailing(context, receiver);
+  return entriesOfTargets(context, receiver);
+}
+
+function entriesOfTargets(context: GossipContext, receiver: NodeIndex): GossipEntry[] {
+  const { topology, targets } = context;
   context.entryCache.begin(topology.nameRevision);
   context.entryCache.prefetch(targets.rows, targets.count);
   const entries: GossipEntry[] = [];
@@ -58,6 +85,20 @@ function addFailing(context: GossipContext, receiver: NodeIndex): void {
   for (let i = 0; i < topology.indexLimit; i++) {
     const node = i as NodeIndex;
     if (topology.isPfail(node) && node !== receiver && context.isMember(node)) targets.add(node);
+  }
+}
+
+/** Adds nodes that are pfail, and failed ones that still have slots. It begins at a random row, so that each gets its turn. */
+function addSomeFailing(context: GossipContext, receiver: NodeIndex, countMax: number): void {
+  const { topology, targets, random } = context;
+  const { indexLimit } = topology;
+  const first = random.below(indexLimit);
+  for (let step = 0, count = 0; step < indexLimit && count < countMax; step++) {
+    const node = ((first + step) % indexLimit) as NodeIndex;
+    const isFailing = topology.isPfail(node) || (topology.isFail(node) && topology.isVoter(node));
+    if (!isFailing || node === receiver || !context.isMember(node)) continue;
+    targets.add(node);
+    count++;
   }
 }
 

@@ -19,7 +19,7 @@ export function buildHeader(context: GossipContext, moreFlags = 0): BusHeader {
   const address = topology.addressOf(self);
   const primary = topology.primaryOf(self);
   const speaksOf = primary === NO_NODE ? self : primary;
-  return {
+  const header: BusHeader = {
     sender: topology.idOf(self),
     currentEpoch: topology.currentEpoch,
     configEpoch: claim === null ? topology.configEpochOf(speaksOf) : claim.configEpoch,
@@ -43,8 +43,35 @@ export function buildHeader(context: GossipContext, moreFlags = 0): BusHeader {
       (options.lease ? MessageFlag.leaseAware : 0) |
       (context.hasSteppedDown ? MessageFlag.steppedDown : 0) |
       (facts.hasDurableWrites?.() ? MessageFlag.durableWrites : 0) |
+      (options.shortMessages ? MessageFlag.shortFrames : 0) |
       (context.isPaused ? MessageFlag.paused : 0),
   };
+  // Each link keeps its last header. Equal ones are one object, which saves memory and the comparison.
+  const last = context.lastHeader;
+  if (last !== null && areEqual(last, header)) return last;
+  context.lastHeader = header;
+  return header;
+}
+
+function areEqual(a: BusHeader, b: BusHeader): boolean {
+  return (
+    a.offset === b.offset &&
+    a.messageFlags === b.messageFlags &&
+    a.flags === b.flags &&
+    a.currentEpoch === b.currentEpoch &&
+    a.clusterState === b.clusterState &&
+    haveSameClaim(a, b) &&
+    a.sender === b.sender &&
+    a.host === b.host &&
+    a.port === b.port &&
+    a.altPort === b.altPort &&
+    a.busPort === b.busPort
+  );
+}
+
+export function haveSameClaim(a: BusHeader, b: BusHeader): boolean {
+  if (a.configEpoch !== b.configEpoch || a.replicaOf !== b.replicaOf) return false;
+  return a.slots === b.slots || a.slots.equals(b.slots);
 }
 
 function ownFlags(context: GossipContext, isReplica: boolean): number {
@@ -53,6 +80,7 @@ function ownFlags(context: GossipContext, isReplica: boolean): number {
   flags |= isReplica ? NodeFlag.replica : NodeFlag.primary;
   if (topology.hasStatus(topology.self, StatusBit.migrateTo)) flags |= NodeFlag.migrateTo;
   if (options.replicaNoFailover) flags |= NodeFlag.noFailover;
+  if (options.shortMessages) flags |= NodeFlag.lightPublish;
   const primary = topology.primaryOf(topology.self);
   if (primary !== NO_NODE && topology.isFail(primary)) flags |= NodeFlag.myPrimaryFail;
   return flags;
@@ -85,7 +113,7 @@ export function observeHeader(context: GossipContext, sender: NodeIndex, header:
   if ((messageFlags & MessageFlag.extensionData) !== 0) {
     topology.setStatus(sender, StatusBit.extensionsSupported, true);
   }
-  // Only slotmesh proves links, and only Valkey has light headers.
+  // Only slotmesh proves links, and Redis has no light headers.
   const isLikeValkey =
     (messageFlags & MessageFlag.linkProofs) !== 0 || (flags & NodeFlag.lightPublish) !== 0;
   topology.setStatus(sender, StatusBit.valkeyExtensions, isLikeValkey);

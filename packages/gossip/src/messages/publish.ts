@@ -2,7 +2,7 @@
 // of the same shard.
 
 import type { PublishMessage } from '@slotmesh/cluster-bus';
-import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
+import { NO_LINK, NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { GossipContext } from '../state/context.ts';
 import { buildHeader } from './header.ts';
 
@@ -14,20 +14,26 @@ export function publish(
   message: Uint8Array,
 ): void {
   const kind = sharded ? 'publishShard' : 'publish';
-  const bus: PublishMessage = { kind, header: buildHeader(context), channel, message };
-  if (!sharded) {
-    context.broadcast(bus);
-    return;
-  }
+  const light: PublishMessage = { kind, header: null, channel, message };
+  let full: PublishMessage | undefined;
   const { topology } = context;
   const primary = shardPrimary(context);
   for (let i = 0; i < topology.indexLimit; i++) {
     const node = i as NodeIndex;
     if (node === topology.self || !context.isMember(node)) continue;
-    if (node === primary || topology.primaryOf(node) === primary) {
-      context.send(topology.outboundLink(node), bus);
+    if (sharded && node !== primary && topology.primaryOf(node) !== primary) continue;
+    if (takesLight(context, node)) context.send(topology.outboundLink(node), light);
+    else {
+      full ??= { kind, header: buildHeader(context), channel, message };
+      context.send(topology.outboundLink(node), full);
     }
   }
+}
+
+/** Valkey closes a link that brings a light header from a node that it does not know. A member with a link to this node knows it. */
+function takesLight({ topology, links, options }: GossipContext, node: NodeIndex): boolean {
+  if (!options.shortMessages || topology.inboundLink(node) === NO_LINK) return false;
+  return links.readsLight(topology.outboundLink(node));
 }
 
 function shardPrimary(context: GossipContext): NodeIndex {

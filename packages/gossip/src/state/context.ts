@@ -1,7 +1,7 @@
 // The state that the rules of gossip share: the table, the links, and the effects of the current
 // step. There is one object for the life of the machine; each rule is a file of functions over it.
 
-import type { BusMessage } from '@slotmesh/cluster-bus';
+import type { BusHeader, BusMessage, PingExtension } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type EffectSink, type Millis, type Random, unreachable } from '@slotmesh/machine';
 import {
@@ -10,9 +10,11 @@ import {
   NO_NODE,
   type NodeAddress,
   type NodeIndex,
+  type NodeLabels,
   StatusBit,
   type Topology,
 } from '@slotmesh/topology';
+import { Agreements } from './agreements.ts';
 import { Blacklist } from './blacklist.ts';
 import type {
   GossipEffect,
@@ -31,6 +33,7 @@ import { type IgnoredReason, MessageCounts } from './message-counts.ts';
 import { PeerProofs } from './peer-proofs.ts';
 import { Refusals } from './refusals.ts';
 import { SavedClaim } from './saved-claim.ts';
+import type { Digest } from './view-digest.ts';
 import { type VotesAgainstUs, VoteWatch } from './votes-against-us.ts';
 
 /** What {@link Gossip.settle} has to do at the end of a batch. */
@@ -89,6 +92,14 @@ export interface RecentImports {
   untilMs: Millis;
   /** Claimants against which this node has defended them. */
   readonly outbid: Set<NodeIndex>;
+}
+
+/** The extensions for members that read digests, and what they were made of. */
+export interface LastExtensions {
+  readonly digest: Digest;
+  readonly labels: NodeLabels;
+  readonly shardId: string;
+  readonly all: readonly PingExtension[];
 }
 
 /** What the machine is made of. */
@@ -192,6 +203,13 @@ export class GossipContext {
   readonly proofs: PeerProofs;
   readonly refusals: Refusals;
   readonly held: HeldMessages = new HeldMessages();
+  /** The last header on each inbound link that is not known to be a member's. A light header names no sender. */
+  readonly claimedHeaders: Map<LinkId, BusHeader> = new Map();
+  readonly agreements: Agreements;
+  lastHeader: BusHeader | null = null;
+  lastExtensions: LastExtensions | null = null;
+  /** The nodes about which the table may have failure reports. */
+  readonly reported: Set<NodeIndex> = new Set();
   /** Members to connect to in the next tick, without the usual pause. */
   readonly reconnectNow: Set<NodeIndex> = new Set();
   /** See {@link isSaneEpoch}. */
@@ -212,6 +230,7 @@ export class GossipContext {
     this.duplicates = new DuplicateIdState(nowMs);
     this.proofs = new PeerProofs(parts.secrets ?? random);
     this.refusals = new Refusals(topology);
+    this.agreements = new Agreements(topology);
     this.epochWindow = { sinceMs: nowMs, epoch: topology.currentEpoch };
     for (const { slots } of topology.handovers) this.handover = this.handover.union(slots);
   }
@@ -312,6 +331,7 @@ export class GossipContext {
     const { topology } = this;
     const node = this.links.nodeOf(link);
     this.held.take(link);
+    this.claimedHeaders.delete(link);
     if (isInbound(link)) this.releaseInboundLink(link);
     this.links.remove(link);
     if (node === NO_NODE || isInbound(link)) return;
@@ -359,6 +379,8 @@ export class GossipContext {
     this.endNameSearch(node);
     this.proofs.forget(node);
     this.refusals.forget(node);
+    this.agreements.forget(node);
+    this.reported.delete(node);
     this.reconnectNow.delete(node);
     this.settledClaims.delete(node);
     this.promotedMs.delete(node);

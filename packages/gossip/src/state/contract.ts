@@ -194,6 +194,11 @@ export interface GossipOptions {
   readonly gossipPercent?: number;
   /** Unknown nodes of other clusters get no answer. '': this node has no cluster yet, and answers only nodes without an id. */
   readonly clusterId?: string | undefined;
+  /**
+   * slotmesh-short-messages: send other nodes of this project only what has changed, and take published messages with the light header.
+   * It needs a `BusDecoder` on each link, as `ClusterBus` has. Default: off.
+   */
+  readonly shortMessages?: boolean;
   /** For tests: open no links. */
   readonly noReconnection?: boolean;
   /** For tests: ping no random member. */

@@ -25,8 +25,20 @@ export const CONNECTS_PER_TICK_MAX = 128;
 /** The first pause between two attempts to reach a node. It doubles with each attempt ... */
 export const RECONNECT_PAUSE_MS_MIN = 100;
 
-/** ... up to this. */
+/** ... up to this, ... */
 export const RECONNECT_PAUSE_MS_MAX = 1000;
+
+/** ... or up to this for each node that cannot be reached. So a node makes some twenty attempts a second, however many have failed. */
+export const RECONNECT_PAUSE_MS_PER_NODE = 50;
+
+/** Gossip entries for a member that knows the same nodes. */
+export const FEW_ENTRIES = 8;
+
+/** Failing nodes in one message to a member that knows the same nodes, and has another opinion of their health. */
+export const SUSPECTS_PER_MESSAGE_MAX = 32;
+
+/** Voters that get all failure reports at once. One would do, if it were alive and suspected the node early. */
+export const COLLECTORS = 3;
 
 /** How often a MEET is repeated to a node that answers but does not show that it knows this one. */
 export const MEET_RETRIES_MAX = 5;

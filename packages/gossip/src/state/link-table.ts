@@ -16,6 +16,7 @@ export class LinkTable {
   #rows = 0;
   #node = new Int32Array(8);
   #isUp = new Uint8Array(8);
+  #readsLight = new Uint8Array(8);
   #createdMs = new Float64Array(8);
   #heardMs = new Float64Array(8);
   #pingSentMs = new Float64Array(8);
@@ -58,6 +59,7 @@ export class LinkTable {
     this.#rowOf.set(link, row);
     this.#node[row] = node;
     this.#isUp[row] = 0;
+    this.#readsLight[row] = 0;
     this.#createdMs[row] = nowMs;
     this.#heardMs[row] = nowMs;
     this.#pingSentMs[row] = 0;
@@ -96,6 +98,16 @@ export class LinkTable {
     this.#isUp[row] = 1;
     this.#remoteHost[row] = remoteHost;
     this.#localHost[row] = localHost;
+  }
+
+  /** Whether the last answer on this outbound link has asked for published messages with the light header. @internal */
+  readsLight(link: LinkId): boolean {
+    return this.#readsLight[this.#row(link)] === 1;
+  }
+
+  /** @internal */
+  setReadsLight(link: LinkId, readsLight: boolean): void {
+    this.#readsLight[this.#row(link)] = Number(readsLight);
   }
 
   remoteHost(link: LinkId): string {
@@ -172,6 +184,7 @@ export class LinkTable {
     };
     this.#node = grown(new Int32Array(rows), this.#node);
     this.#isUp = grown(new Uint8Array(rows), this.#isUp);
+    this.#readsLight = grown(new Uint8Array(rows), this.#readsLight);
     this.#createdMs = grown(new Float64Array(rows), this.#createdMs);
     this.#heardMs = grown(new Float64Array(rows), this.#heardMs);
     this.#pingSentMs = grown(new Float64Array(rows), this.#pingSentMs);

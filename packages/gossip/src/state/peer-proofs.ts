@@ -90,7 +90,7 @@ export class PeerProofs {
   }
 }
 
-function grown<T extends { set(from: T): void }>(to: T, from: T): T {
+export function grown<T extends { set(from: T): void }>(to: T, from: T): T {
   to.set(from);
   return to;
 }

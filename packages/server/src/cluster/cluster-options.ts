@@ -33,6 +33,7 @@ export function clusterOptions(config: Config): ClusterOptions {
     electionStrategy: config.text('slotmesh-election-strategy') as ElectionStrategy,
     pingIntervalMs: config.number('cluster-ping-interval'),
     gossipPercent: config.number('cluster-message-gossip-perc'),
+    shortMessages: config.isOn('slotmesh-short-messages'),
     announce: {
       host: config.text('cluster-announce-ip'),
       ...announcedPorts(config),

@@ -279,6 +279,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     this.#isDue = false;
     if (replication.isTorn && this.isMember) this.dataDiscarded();
     machine.settle(clocks.clusterNow(), this.#effects);
+    this.#facts.share(machine.registers);
     replication.membership = machine.record === null ? null : this.#protocol;
     for (const effect of this.#effects.splice(0)) this.#carryOut(effect);
     if (this.#facts.isLoaded) this.#followRules();

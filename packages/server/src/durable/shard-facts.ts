@@ -1,7 +1,7 @@
 // What the rules of durable writes ask, answered from the cluster's table and from replication.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { DurabilityFacts, Member, Place, ShardRecord } from '@slotmesh/durability';
+import type { DurabilityFacts, Member, Place, Register, ShardRecord } from '@slotmesh/durability';
 import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { DataIdentity } from './data-identity.ts';
 import type { DiskHealth } from './disk-health.ts';
@@ -20,6 +20,7 @@ export class ShardFacts implements DurabilityFacts {
   /** The places of all nodes at the last {@link look}. The rules ask for them in every batch. */
   #places = new Map<string, Place>();
   #burdens: KeeperBurdens | null = null;
+  #shared: ReadonlyMap<string, Register> | null = null;
 
   constructor(parts: DurableParts, identity: DataIdentity, disk: DiskHealth) {
     this.#parts = parts;
@@ -45,6 +46,21 @@ export class ShardFacts implements DurabilityFacts {
     const former = this.#links;
     this.#links = new Map(nodes.map((node) => [topology.idOf(node), topology.outboundLink(node)]));
     return [...this.#links].filter(([id, link]) => former.get(id) !== link).map(([id]) => id);
+  }
+
+  /** Puts the versions of the records into the digest that heartbeats carry. */
+  share(registers: ReadonlyMap<string, Register>): void {
+    if (registers === this.#shared) return;
+    this.#shared = registers;
+    const versions = [...registers.values()].map(
+      ({ chosen }) => `${chosen.shard} ${chosen.term} ${chosen.version}`,
+    );
+    this.#parts.cluster.core.share(versions.sort().join());
+  }
+
+  hasSameRecords(id: string): boolean {
+    const { topology, core } = this.#parts.cluster;
+    return core.agreesWith(topology.find(id));
   }
 
   self(): Member {

@@ -54,7 +54,7 @@ export const ANY_TIME: Choices = choices(`tcp-backlog tcp-keepalive loglevel alw
   commandlog-request-larger-than commandlog-large-request-max-len commandlog-reply-larger-than commandlog-large-reply-max-len
   latency-monitor-threshold latency-tracking latency-tracking-info-percentiles=|0,99.99 availability-zone=|east|west
   cluster-announce-hostname=|node.example cluster-announce-human-nodename=|node cluster-announce-machine=|m1|m2 cluster-slot-stats-enabled
-  cluster-slot-migration-log-max-len cluster-link-sendbuf-limit=0|1mb cluster-message-gossip-perc=10|50|100
+  cluster-slot-migration-log-max-len cluster-link-sendbuf-limit=0|1mb cluster-message-gossip-perc=10|50|100 slotmesh-short-messages
   slotmesh-slot-migration-rate=0|100000 replica-priority replica-announced repl-diskless-sync-max-replicas
   propagation-error-behavior rdbcompression rdbchecksum auto-aof-rewrite-percentage auto-aof-rewrite-min-size=2000|20000
   aof-use-rdb-preamble aof-timestamp-enabled slotmesh-aof-history-seconds=0|1 shutdown-on-sigint shutdown-on-sigterm

@@ -4,34 +4,57 @@
 import {
   BusDecoder,
   type BusMessage,
+  busMessageBytes,
   encodeBusMessage,
   type GossipEntry,
 } from '@slotmesh/cluster-bus';
+import { ShortEncoder, type ShortMessage } from '@slotmesh/cluster-bus/internal';
 import type { BusCodec } from '@slotmesh/server';
 import { getOrAdd } from '../collections.ts';
 
 /** A message on its way. */
 export class EncodedMessage extends Uint8Array {
   message!: BusMessage;
+  /** The receiver takes {@link message}, and does not read the bytes. */
+  isDecoded!: boolean;
 }
 
-/** About the length of a PING. */
-const TYPICAL_BYTES = new ArrayBuffer(2400);
+/** Longer than nearly all messages. */
+const ZEROS = new ArrayBuffer(1024 * 1024);
+
+function asObject(message: BusMessage, length: number): EncodedMessage {
+  const encoded = new EncodedMessage(ZEROS, 0, Math.min(length, ZEROS.byteLength));
+  encoded.message = message;
+  encoded.isDecoded = true;
+  return encoded;
+}
+
+/** Classes, because a cluster of a thousand nodes has two million of each. */
+class ObjectDecoder {
+  #message: BusMessage | undefined;
+
+  push(chunk: Uint8Array): void {
+    this.#message = (chunk as EncodedMessage).message;
+  }
+
+  next(): BusMessage | undefined {
+    const message = this.#message;
+    this.#message = undefined;
+    return message;
+  }
+}
+
+class MeasuringEncoder extends ShortEncoder {
+  override encode(message: ShortMessage): Uint8Array {
+    return asObject(message, this.measure(message));
+  }
+}
 
 export const OBJECT_CODEC: BusCodec = {
   joinsMessages: false,
-  encode(message) {
-    const encoded = new EncodedMessage(TYPICAL_BYTES);
-    encoded.message = message;
-    return encoded;
-  },
-  decoder() {
-    const messages: BusMessage[] = [];
-    return {
-      push: (chunk) => void messages.push((chunk as EncodedMessage).message),
-      next: () => messages.shift(),
-    };
-  },
+  encode: (message) => asObject(message, busMessageBytes(message)),
+  decoder: () => new ObjectDecoder(),
+  shortEncoder: () => new MeasuringEncoder(),
 };
 
 export const WIRE_CODEC: BusCodec = {
@@ -40,9 +63,27 @@ export const WIRE_CODEC: BusCodec = {
     const { buffer, byteOffset, length } = encodeBusMessage(message);
     const encoded = new EncodedMessage(buffer as ArrayBuffer, byteOffset, length);
     encoded.message = message;
+    encoded.isDecoded = false;
     return encoded;
   },
-  decoder: () => new BusDecoder(),
+  decoder() {
+    const [objects, frames] = [new ObjectDecoder(), new BusDecoder()];
+    return {
+      push: (chunk) => ((chunk as EncodedMessage).isDecoded ? objects : frames).push(chunk),
+      next: () => objects.next() ?? frames.next(),
+    };
+  },
+  // Short frames rely on TCP, and faults and scripts drop single messages. So they are decoded before they leave.
+  shortEncoder() {
+    const [encoder, decoder] = [new ShortEncoder(), new BusDecoder()];
+    return {
+      encode(message) {
+        const bytes = encoder.encode(message);
+        decoder.push(bytes);
+        return asObject(decoder.next() as BusMessage, bytes.length);
+      },
+    };
+  },
 };
 
 /** Entries about one node that are kept: it was heard a second ago, or two, or eight. */

@@ -40,6 +40,7 @@ const CLUSTER: Writers<ClusterOptions> = {
   blacklistTtlS: ['cluster-blacklist-ttl', (value) => String(Math.ceil(value))],
   lease: ['cluster-write-lease', onOff],
   stallGuard: ['slotmesh-stall-guard', onOff],
+  shortMessages: ['slotmesh-short-messages', (value) => onOff(value === true)],
   recoverySilence: ['slotmesh-recovery-silence', onOff],
   electionStrategy: ['slotmesh-election-strategy', String],
   replicaNoFailover: ['cluster-replica-no-failover', onOff],

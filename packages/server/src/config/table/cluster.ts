@@ -99,6 +99,7 @@ export const CLUSTER_DIRECTIVES = [
   // With durable writes: a member that is this many milliseconds late is dropped.
   directive('cluster-durable-timeout', integer(1000, 100, INT_MAX), { used }),
   directive('slotmesh-stall-guard', bool('yes'), { used }),
+  directive('slotmesh-short-messages', bool('yes'), { used }),
   directive('slotmesh-election-strategy', choice('redis', ['redis', 'valkey9']), { used }),
   directive('slotmesh-writable-delay-ms', integer(2000, 0, INT_MAX), { used }),
   directive('slotmesh-rejoin-delay-min-ms', integer(500, 0, INT_MAX), { used }),

@@ -250,6 +250,8 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'With [durable writes](durable-writes.md): milliseconds after which the primary drops a replica that has not confirmed.',
     'slotmesh-stall-guard':
       'After a pause of its process, a primary takes no writes until the other primaries answer again.',
+    'slotmesh-short-messages':
+      'On the cluster bus, send other slotmesh nodes [only what has changed](large-clusters.md). With `no` every message has the form of Redis.',
     'slotmesh-recovery-silence':
       'A primary that may have lost data in a restart [lets a replica take over](failover.md#a-primary-that-has-crashed).',
     'slotmesh-election-strategy':
