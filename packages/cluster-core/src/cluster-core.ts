@@ -526,6 +526,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     return this.#gossip.links.has(link);
   }
 
+  /** The node at the other end of a bus connection; `NO_NODE` if it is unknown. @internal */
+  nodeOfLink(link: LinkId): NodeIndex {
+    return this.#gossip.links.nodeOf(link);
+  }
+
   /** Whether a bus connection belongs to a member of the cluster, as far as it is known yet. */
   isLinkOfMember(link: LinkId): boolean {
     const node = this.#gossip.links.nodeOf(link);

@@ -6,6 +6,7 @@ import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { moveNode } from './addresses/address.ts';
 import { noteHealth, repeatFail, reportCount } from './failure.ts';
 import { onEntryOfSender } from './links/link-proof.ts';
+import { isWarning, onWarning } from './links/warnings.ts';
 import { onEntryAboutSelf } from './membership/duplicate-id.ts';
 import type { GossipContext } from './state/context.ts';
 import { CLOCK_TOLERANCE_MS, KNOWN_NODES_MAX } from './state/limits.ts';
@@ -26,7 +27,8 @@ export function mergeGossip(
     const entry = entries[i];
     const guess = rows[i] as NodeIndex;
     const node = guess === NO_NODE ? topology.find(entry.node) : guess;
-    if (node === NO_NODE) addGossipedNode(context, entry);
+    if (isWarning(context, sender, entry)) onWarning(context, node);
+    else if (node === NO_NODE) addGossipedNode(context, entry);
     else if (node === topology.self) onEntryAboutSelf(context, sender, entry);
     else if (node === sender) onEntryOfSender(context, sender, entry);
     else mergeEntry(context, sender, node, entry);

@@ -10,6 +10,7 @@ import { detectPfail, sweepReports } from './failure.ts';
 import { Collectors } from './links/collectors.ts';
 import { sendPing } from './links/ping.ts';
 import { Turns, takesTurns, turnMsMin } from './links/turns.ts';
+import { needsWarning, warnOf } from './links/warnings.ts';
 import { checkDuplicates } from './membership/duplicate-id.ts';
 import { watchHandshake } from './membership/handshake.ts';
 import { MeetRetries } from './membership/meet-retries.ts';
@@ -199,6 +200,7 @@ export class Ticker {
     const silentMsMax = turnMsMin(context);
     // A primary without slots needs the lease as well, to receive its first keys.
     const leasePingMs = lease && topology.isPrimary(self) ? nodeTimeoutMs / 4 : 0;
+    const late: NodeIndex[] = [];
     this.#turns.begin(context, leasePingMs !== 0);
     for (let i = 0; i < topology.indexLimit; i++) {
       const node = i as NodeIndex;
@@ -213,7 +215,9 @@ export class Ticker {
       const isUrgent = isStalled || topology.pingAnsweredMs(node) < this.answersNeededMs;
       if (pingIfDue(context, node, leasePingMs, isUrgent, this.#turns)) continue;
       if (!isStalled) detectPfail(context, node);
+      if (!isStalled && needsWarning(context, node)) late.push(node);
     }
+    if (late.length > 0) warnOf(context, late);
   }
 }
 

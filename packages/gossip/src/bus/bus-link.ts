@@ -4,6 +4,7 @@ import { BusDecoder, type BusMessage, encodeBusMessage } from '@slotmesh/cluster
 import { ShortEncoder } from '@slotmesh/cluster-bus/internal';
 import type { LinkId } from '@slotmesh/topology';
 import type { BusConnection, BusHandler, BusOutput, Timer } from './bus-host.ts';
+import type { PublishLane } from './publish-lane.ts';
 
 /** Messages to bytes and back. The simulator saves the work in most of its runs. */
 export interface BusCodec {
@@ -42,6 +43,8 @@ export class BusLink implements BusHandler {
   /** The last header from the peer has said so. */
   readsShortFrames = false;
   shortEncoder: Pick<ShortEncoder, 'encode'> | undefined = undefined;
+  /** Null until a published message is sent. */
+  lane: PublishLane | null = null;
   /** Ends an attempt to connect that takes too long. */
   timer: Timer | null = null;
   readonly #listener: LinkListener;
@@ -70,7 +73,7 @@ export class BusLink implements BusHandler {
   }
 
   get waitingBytes(): number {
-    return this.#output?.waitingBytes ?? 0;
+    return (this.#output?.waitingBytes ?? 0) + (this.lane?.waitingBytes ?? 0);
   }
 
   send(bytes: Uint8Array): void {
@@ -79,6 +82,7 @@ export class BusLink implements BusHandler {
 
   /** Sends what there is, then closes the connection. */
   end(): void {
+    this.lane?.release();
     this.#output?.end();
   }
 

@@ -9,6 +9,7 @@ import type { GossipInput } from '../state/contract.ts';
 import type { BusConnection, BusHandler, BusHost, BusOutput } from './bus-host.ts';
 import { type BusCodec, BusLink, type LinkListener } from './bus-link.ts';
 import { ByteCounts } from './byte-counts.ts';
+import { type PingOutcome, PublishLane } from './publish-lane.ts';
 
 /** Numbers of message types on the wire, for DEBUG DROP-CLUSTER-PACKET-FILTER. */
 const WIRE_TYPES = new Map<BusMessage['kind'], number>([
@@ -26,6 +27,12 @@ const WIRE_TYPES = new Map<BusMessage['kind'], number>([
 ]);
 const DROP_NONE = -1;
 const DROP_ALL = -2;
+/** Publishers have to wait while published messages of this weight wait for a link ... */
+const BACKLOG_WEIGHT: number = 4 * 1024 * 1024;
+/** ... unless its receiver has taken none for this long. One node that has stopped must not stop all publishers. */
+const STUCK_MS = 1000;
+/** Such a link is closed at this weight, if cluster-link-sendbuf-limit sets no limit. */
+const STUCK_WEIGHT_MAX: number = 64 * 1024 * 1024;
 
 export interface BusParts<C> {
   readonly host: BusHost<C>;
@@ -47,6 +54,8 @@ export interface BusParts<C> {
   readonly isMember: (link: LinkId) => boolean;
   /** How many inbound links of unknown senders may be open. */
   readonly strangersMax: () => number;
+  /** Has a PING sent on an outbound link, later. With it, published messages get a window: see publish-lane.ts. @internal */
+  readonly ping?: (link: LinkId) => PingOutcome;
 }
 
 /** Carries out `connect`, `send` and `disconnect` on a host's connections, and turns what arrives into inputs. */
@@ -55,6 +64,8 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
   readonly #links = new Map<LinkId, BusLink>();
   /** Inbound links whose senders are not known yet, oldest first. */
   readonly #strangers = new Set<BusLink>();
+  /** The links for which too many published messages have waited since the last look. */
+  readonly #backlogged = new Set<BusLink>();
   #lastInbound = -1;
   #encodedMessage: BusMessage | null = null;
   #encodedBytes: Uint8Array = new Uint8Array(0);
@@ -78,6 +89,25 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     let bytes = 0;
     for (const link of this.#links.values()) bytes += link.waitingBytes;
     return bytes;
+  }
+
+  /** Whether messages are published faster than a node takes them. @internal */
+  get isCongested(): boolean {
+    for (const link of this.#backlogged) {
+      if (this.#isBacklogged(link) && !this.#isStuck(link)) return true;
+      this.#backlogged.delete(link);
+    }
+    return false;
+  }
+
+  #isBacklogged({ lane, isDestroyed }: BusLink): boolean {
+    if (lane === null || lane.waitingBytes === 0 || isDestroyed) return false;
+    const limit = this.#parts.sendBufferMax();
+    return lane.waitingWeight > BACKLOG_WEIGHT || (limit !== 0 && lane.waitingBytes > limit / 4);
+  }
+
+  #isStuck({ lane }: BusLink): boolean {
+    return lane !== null && this.#parts.nowMs() - lane.movedMs > STUCK_MS;
   }
 
   resetCounts(): void {
@@ -124,19 +154,36 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     const link = this.#links.get(id);
     if (link === undefined || link.isDestroyed) return;
     const bytes = this.#encode(link, message);
-    link.send(bytes);
+    if ('channel' in message) this.#sendPublished(link, bytes);
+    else link.send(bytes);
     const { length } = bytes;
     this.byteCounts.all.sent += length;
     const traffic = this.byteCounts.of(message);
     if (traffic !== null) traffic.sent += length;
     const limit = this.#parts.sendBufferMax();
     const { waitingBytes } = link;
-    if (limit === 0 || waitingBytes < limit) return;
+    if (limit !== 0 && waitingBytes >= limit) {
+      this.#free(link, `${waitingBytes} bytes wait, more than cluster-link-sendbuf-limit`);
+    } else if (limit === 0 && (link.lane?.waitingWeight ?? 0) > STUCK_WEIGHT_MAX && this.#isStuck(link)) {
+      this.#free(link, `${waitingBytes} bytes of published messages wait, and the node takes none`);
+    }
+  }
+
+  #free(link: BusLink, reason: string): void {
     this.bufferLimitExceeded++;
-    this.#parts.log.warning(
-      `Freeing outbound cluster link: ${waitingBytes} bytes wait, more than cluster-link-sendbuf-limit`,
-    );
+    this.#parts.log.warning(`Freeing outbound cluster link: ${reason}`);
     link.destroy(); // the rules hear of it when the connection is closed
+  }
+
+  #sendPublished(link: BusLink, frame: Uint8Array): void {
+    const { ping, nowMs } = this.#parts;
+    if (ping === undefined) {
+      link.send(frame);
+      return;
+    }
+    link.lane ??= new PublishLane({ push: (bytes) => link.send(bytes) }, () => ping(link.id));
+    link.lane.add(frame, nowMs);
+    if (this.#isBacklogged(link)) this.#backlogged.add(link);
   }
 
   /** A full frame is encoded once for all links that get the same message object in a row. */
@@ -218,6 +265,7 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     link.decoder.push(chunk);
     // The rules may close the link because of any message.
     while (this.#links.get(link.id) === link && this.#readOne(link)) {}
+    if (this.#links.get(link.id) === link) link.lane?.advance(this.#parts.nowMs);
     if (this.#strangers.size > 0 && this.#strangers.has(link) && this.#parts.isMember(link.id)) {
       this.#strangers.delete(link);
     }
@@ -274,5 +322,6 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     link.timer?.cancel();
     this.#links.delete(link.id);
     this.#strangers.delete(link);
+    this.#backlogged.delete(link);
   }
 }

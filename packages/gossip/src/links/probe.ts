@@ -1,7 +1,7 @@
 // A probe shows that a member is at its address now: it answers a PING that leaves after the question came up. An answer to an earlier
 // PING does not show that, because the member may have sent it and gone, and another process may have the address since.
 
-import { NO_LINK, type NodeIndex } from '@slotmesh/topology';
+import { NO_LINK, NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { GossipContext } from '../state/context.ts';
 import { sendPing } from './ping.ts';
 
@@ -10,7 +10,7 @@ export type Probe = () => 'pending' | 'answered' | 'lost';
 
 export function sendProbe(context: GossipContext, node: NodeIndex): Probe {
   const { topology, links } = context;
-  const link = topology.outboundLink(node);
+  const link = node === NO_NODE ? NO_LINK : topology.outboundLink(node);
   if (link === NO_LINK || !links.isUp(link)) return () => 'lost';
   const pendingMs = topology.pingSentMs(node);
   sendPing(context, link, 'ping');

@@ -39,12 +39,15 @@ export function gossipSection(context: GossipContext, receiver: NodeIndex): Goss
   if (targets.count === 0 && wanted > 0) addFirst(context, receiver);
   if (agreement === Agreement.none) {
     if (topology.pfailCount > 0) addFailing(context, receiver);
+    if (context.agreements.readsDigests(receiver)) addNewcomers(context, receiver);
   } else if (topology.pfailCount > 0 || topology.census.reachableVoters < topology.census.voters) {
     const count = agreement === Agreement.full ? FEW_ENTRIES : SUSPECTS_PER_MESSAGE_MAX;
     addSomeFailing(context, receiver, count);
   }
   return entriesOfTargets(context, receiver);
 }
+
+const NEWCOMERS_MAX = 3;
 
 /** By {@link Agreement}. */
 const RANDOM_ENTRIES_MAX: readonly number[] = [Number.POSITIVE_INFINITY, FEW_ENTRIES, 0];
@@ -76,6 +79,18 @@ function addFirst(context: GossipContext, receiver: NodeIndex): void {
     if (node === receiver || !mayGossipAbout(context, node)) continue;
     context.targets.add(node);
     return;
+  }
+}
+
+/** Adds the latest members, because the receiver most likely lacks one of them. They usually have the last rows. */
+function addNewcomers(context: GossipContext, receiver: NodeIndex): void {
+  const { topology, options, targets, nowMs } = context;
+  for (let i = topology.indexLimit - 1, count = 0; i >= 0 && count < NEWCOMERS_MAX; i--) {
+    const node = i as NodeIndex;
+    const isNew = nowMs - topology.createdMs(node) < options.nodeTimeoutMs;
+    if (!isNew || node === receiver || !mayGossipAbout(context, node)) continue;
+    targets.add(node);
+    count++;
   }
 }
 

@@ -210,6 +210,8 @@ export class GossipContext {
   lastExtensions: LastExtensions | null = null;
   /** The nodes about which the table may have failure reports. */
   readonly reported: Set<NodeIndex> = new Set();
+  /** The time of the last PING to a member whose lateness all members know of; see warnings.ts. */
+  readonly warned: Map<NodeIndex, Millis> = new Map();
   /** Members to connect to in the next tick, without the usual pause. */
   readonly reconnectNow: Set<NodeIndex> = new Set();
   /** See {@link isSaneEpoch}. */
@@ -381,6 +383,7 @@ export class GossipContext {
     this.refusals.forget(node);
     this.agreements.forget(node);
     this.reported.delete(node);
+    this.warned.delete(node);
     this.reconnectNow.delete(node);
     this.settledClaims.delete(node);
     this.promotedMs.delete(node);

@@ -12,6 +12,7 @@ import type { CommandProcessor } from '@slotmesh/commands/internal';
 import { CommandDecoder, type CommandLimits, ProtocolError, ReplyWriter } from '@slotmesh/resp';
 import { HeldOutput } from '../replies/held-output.ts';
 import type { HeldReplies } from '../replies/position-waits.ts';
+import type { PublisherBrake } from '../replies/publisher-brake.ts';
 import type { ReplyBarrier } from '../replies/reply-barrier.ts';
 import type { Clocks } from '../runtime/clocks.ts';
 import type { Connection, ConnectionHandler, HostTime } from '../runtime/host.ts';
@@ -226,17 +227,21 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
   };
 
   /** Has the rest of what was received executed later. Timers and other clients have a turn in between. */
-  #postpone(): void {
+  #postpone(brake: PublisherBrake | null = null): void {
     const { time } = this.#owner;
     this.#isBehind = true;
     this.#isPostponed = true;
     this.connection.pause();
-    time.soon(() => time.soon(this.#catchUp));
+    const resume = (): void => time.soon(this.#catchUp);
+    if (brake === null) time.soon(resume);
+    else brake.hold(resume);
   }
 
   #execute(): void {
     const { session } = this;
-    const { clocks } = this.#owner;
+    const { clocks, barrier } = this.#owner;
+    const { publishers } = barrier;
+    publishers.isPulled = false;
     const processor = this.#processor;
     try {
       for (;;) {
@@ -245,6 +250,10 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
         if (!processor.readBatch(session, this.#decoder, !this.#isTrusted)) break;
         this.#executeBatch(processor.batch);
         if (session.closeAfterReply || session.closed) return;
+        if (publishers.isPulled && !session.isWaiting) {
+          this.#postpone(publishers);
+          return;
+        }
         if (clocks.isTimeOver && !session.isWaiting && this.#hasMore) {
           this.#postpone();
           return;

@@ -3,8 +3,7 @@
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import {
-  BUS_CODEC,
-  ClusterBus,
+  type ClusterBus,
   type ClusterInput,
   type ElectionPolicy,
   type LocalFacts,
@@ -38,7 +37,6 @@ import type { Guard } from '../runtime/guard.ts';
 import type { Heartbeat } from '../runtime/heartbeat.ts';
 import type { Connection, FileFailure, Host, Log } from '../runtime/host.ts';
 import type { Instruments } from '../runtime/instruments.ts';
-import { OutputQueue } from '../runtime/output-queue.ts';
 import { secretRandom } from '../runtime/random.ts';
 import { RepeatFilter } from '../runtime/repeat-filter.ts';
 import type { Stage, Turn } from '../runtime/turn.ts';
@@ -48,21 +46,15 @@ import { Departure } from './departure.ts';
 import { EventFeed } from './event-feed.ts';
 import type { DurableWrites, SelfManagement, SentinelService } from './feature-ports.ts';
 import { Features, MODULE_ID } from './features.ts';
+import { openBus } from './node-bus.ts';
 import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
 import type { TableFile } from './table-file.ts';
 
 /** A PING that is not answered after this time is an event, so that the time at which the answer is missed is precise. */
 const LATE_ANSWER_MS = 1000;
-/** An attempt to open a link lasts at least this long, however short the node timeout is. */
-const CONNECT_TIMEOUT_MS_MIN = 1000;
 /** A save of nodes.conf hangs if it takes a node timeout, and at least this long. */
 const SAVE_TIMEOUT_MS_MIN = 3000;
-/**
- * The part of `maxclients` that inbound links of unknown senders may take. It has to suffice for all members of a large cluster at
- * once, and must leave descriptors for clients.
- */
-const STRANGERS_SHARE = 0.25;
 /** A failure report counts for this many node timeouts. */
 const REPORT_VALIDITY = 2;
 
@@ -141,19 +133,10 @@ export class ClusterNode implements ClusterPort, Stage {
       savesInBackground: true,
       ...(instruments.shareEntry !== undefined && { shareEntry: instruments.shareEntry }),
     });
-    this.bus = new ClusterBus({
-      host,
-      output: (connection, joinsMessages) => new OutputQueue(turn, connection, joinsMessages),
-      log,
-      codec: instruments.busCodec ?? BUS_CODEC,
-      nowMs: () => clocks.clusterNow(),
+    this.bus = openBus(parts, {
+      core: this.core,
       input: (input) => this.#input(input),
-      dropped: ({ kind }) => this.core.stats.countReceived(kind),
-      sendBufferMax: () => config.number('cluster-link-sendbuf-limit'),
-      connectTimeoutMs: () =>
-        Math.max(config.number('cluster-node-timeout'), CONNECT_TIMEOUT_MS_MIN),
-      isMember: (link) => this.core.isLinkOfMember(link),
-      strangersMax: () => Math.max(1, Math.floor(config.number('maxclients') * STRANGERS_SHARE)),
+      ping: (link) => this.probe(this.core.nodeOfLink(link)),
     });
     this.departure = new Departure({
       core: this.core,
@@ -417,6 +400,8 @@ export class ClusterNode implements ClusterPort, Stage {
     this.core.settle(this.#parts.clocks.clusterNow(), this.#outbox);
     this.#parts.instruments.cluster?.settled();
     this.#outbox.flush();
+    const { publishers } = this.#parts.barrier;
+    if (publishers.hasWaiting && !this.bus.isCongested) publishers.release();
     for (const feature of this.features.all) feature.settle();
     this.#parts.settled?.();
     this.departure.settled();
@@ -475,6 +460,7 @@ export class ClusterNode implements ClusterPort, Stage {
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
     const send = (): void => this.#input({ kind: 'publish', sharded, channel, message });
     const sizeBytes = channel.length + message.length;
+    if (this.bus.isCongested) this.#parts.barrier.publishers.isPulled = true;
     if (!this.features.all.some((feature) => feature.holdPublished?.(sizeBytes, send))) send();
   }
 

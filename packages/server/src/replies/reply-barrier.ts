@@ -4,6 +4,7 @@
 
 import type { Session } from '@slotmesh/commands';
 import type { HeldReplies } from './position-waits.ts';
+import { PublisherBrake } from './publisher-brake.ts';
 
 /** Something that replies wait for. It reads its own position of the session, and no other. */
 export interface ReplySource {
@@ -18,6 +19,8 @@ export interface ReplySource {
 export class ReplyBarrier {
   /** A source waits for other nodes, so a client whose held replies are large has to wait with its next commands. */
   limitsBytes = false;
+  /** @internal */
+  readonly publishers: PublisherBrake = new PublisherBrake();
   readonly #sources: ReplySource[] = [];
 
   add(source: ReplySource): void {
