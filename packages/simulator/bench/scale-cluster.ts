@@ -1,11 +1,11 @@
 // The life of one cluster of a given size, for the bench of growth: one node meets all others, gossip
-// does the rest; a tenth loses its power, and is found to have failed; it returns, and the cluster
+// does the rest; a slot moves, and a node joins; a third of the primaries loses its power, and is replaced; it returns, and the cluster
 // comes to rest. What each of these phases takes, in virtual time and in real cost.
 
 import assert from 'node:assert/strict';
-import { busMessageBytes } from '@slotmesh/cluster-bus';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { NO_NODE } from '@slotmesh/topology';
+import { makeReplicas } from '../src/forming.ts';
 import { RunHash } from '../src/hash.ts';
 import {
   ClusterWorld,
@@ -17,21 +17,22 @@ import {
   type SimulationOptions,
 } from '../src/index.ts';
 import { Monitor } from '../src/invariants/invariant.ts';
+import type { Dice } from '../src/random.ts';
 import type { Phase, PhaseFigures, RunFigures, ScaleCase, ScaleFigures } from './scale-figures.ts';
 
 const NODE_TIMEOUT_MS = 15_000;
 /** Up to so many nodes every step is checked; the checks of a larger cluster would outweigh it. */
-const CHECKED_NODES_MAX = 100;
+const CHECKED_NODES_MAX = 30;
 /** Tables that are checked at the end of each phase in a cluster whose steps are not. */
 const TABLES_CHECKED = 30;
-/** A cluster at rest is watched for this long: as long as its pings need to come round. */
-const RESTING_MS = NODE_TIMEOUT_MS / 2;
+/** Before a phase the cluster is left alone for this long, and for up to half as long again. So a phase meets no news of the last one, and any moment between two PINGs. */
+const PAUSE_MS = NODE_TIMEOUT_MS / 2;
 /** All nodes start within this time: the interval between two ticks of the cluster's rules. */
 const START_WITHIN_MS = 100;
 /** Nodes are left alone for so long before they meet: epochs are set, and saved. */
 const BEFORE_MEETING_MS = 1000;
 /** How often the cluster is looked at: whether a large one agrees takes long to say. */
-const LOOK_EVERY_MS = { small: 100, large: 500 };
+const LOOK_EVERY_MS = { small: 50, large: 100 };
 /** No phase may take longer. */
 const PHASE_MS_MAX = 10 * NODE_TIMEOUT_MS;
 
@@ -61,14 +62,16 @@ export function runScale(
 }
 
 /** A local network, ordinary disks, and nothing that goes wrong beside what the bench does. */
-function calmOptions({ nodes, lease }: ScaleCase, seed: number): SimulationOptions {
-  return optionsOf(seed, {
+function calmOptions({ nodes, setup }: ScaleCase, seed: number): SimulationOptions {
+  const voters = setup === 'primaries' ? nodes : nodes / 2;
+  const options = optionsOf(seed, {
     nodes,
-    voters: nodes,
+    voters,
     codec: false,
     cluster: {
       nodeTimeoutMs: NODE_TIMEOUT_MS,
-      lease: lease === 'on',
+      lease: true,
+      shortMessages: setup !== 'full',
       requireFullCoverage: true,
       blacklistTtlS: 60,
     },
@@ -79,6 +82,8 @@ function calmOptions({ nodes, lease }: ScaleCase, seed: number): SimulationOptio
     faults: [],
     workloads: [],
   });
+  const replication = { ...options.replication, replicas: nodes - voters, saveEveryMs: 0, machine: {} };
+  return { ...options, replication, operators: { ...options.operators, actions: [] } };
 }
 
 /** For a world whose hash is not needed: hashing is a considerable part of the cost of a message. */
@@ -101,12 +106,21 @@ class NoRunHash extends RunHash {
 /** Counts what is handed to the network. */
 class Traffic implements Observer {
   messages = 0;
-  bytes = 0;
+  /** By the bus of each process that has run. */
+  readonly #counts = new Set<{ readonly sent: number }>();
 
-  sending: NonNullable<Observer['sending']> = (_node, _link, message) => {
+  get bytes(): number {
+    return [...this.#counts].reduce((sum, { sent }) => sum + sent, 0);
+  }
+
+  started(node: SimNode): void {
+    const counts = node.server.cluster?.bus.byteCounts.all;
+    if (counts !== undefined) this.#counts.add(counts);
+  }
+
+  sending(): void {
     this.messages++;
-    this.bytes += busMessageBytes(message);
-  };
+  }
 }
 
 class ScaleCluster {
@@ -115,17 +129,19 @@ class ScaleCluster {
   readonly isChecked: boolean;
   readonly #case: ScaleCase;
   readonly #tell: TellPhase;
+  readonly #dice: Dice;
   #monitor: Monitor | null = null;
 
   constructor(scaleCase: ScaleCase, seed: number, tell: TellPhase) {
     this.#case = scaleCase;
     this.#tell = tell;
-    this.isChecked = scaleCase.nodes <= CHECKED_NODES_MAX;
+    this.isChecked = scaleCase.nodes <= CHECKED_NODES_MAX && scaleCase.setup !== 'durable';
     this.world = new ClusterWorld({
       options: calmOptions(scaleCase, seed),
       hash: new NoRunHash(),
       keepsLeases: this.isChecked,
     });
+    this.#dice = this.world.dice('scale');
     this.world.observe(this.traffic);
     if (!this.isChecked) return;
     this.#monitor = new Monitor(this.world, REGISTRY.invariants);
@@ -135,25 +151,55 @@ class ScaleCluster {
   live(): PhaseFigures[] {
     const { world } = this;
     const nodes = this.#deal();
-    const lost = nodes.filter((_, i) => i % 10 === 9);
-    const left = nodes.filter((_, i) => i % 10 !== 9);
+    const primaries = nodes.slice(0, world.options.voters);
+    const lost = primaries.filter((_, i) => i % 3 === 2);
+    const left = nodes.filter((node) => !lost.includes(node));
     const isAgreed = agreement(world);
-    const phases = [
-      this.#phase('forming', isAgreed, () => meetAll(nodes)),
-      this.#phase('resting', isAgreed, () => world.run(RESTING_MS)),
-      this.#phase('losing', allFailed(left, lost), () => {
+    const knowsAll = ({ topology }: SimNode): boolean => topology.size === world.nodes.length;
+    const isFormed = (): boolean => nodes.every(knowsAll) && makeReplicas(world) && isAgreed();
+    const phases = [this.#phase('forming', isFormed, () => meetAll(nodes))];
+    if (this.#case.setup === 'durable') {
+      for (const node of primaries) order(node, 'DURABLE', 'ON');
+      world.run(NODE_TIMEOUT_MS);
+    }
+    phases.push(
+      this.#phase('resting', isAgreed, () => world.run(NODE_TIMEOUT_MS)),
+      this.#phase('moving', isAgreed, () => this.#moveSlot(primaries[0], primaries[1])),
+      this.#phase('joining', () => world.nodes.every(knowsAll), () => this.#join(nodes[1])),
+      this.#phase('losing', isRecovered(left, lost, nodes.length > primaries.length), () => {
         for (const node of lost) node.stop('powerLost', world.dice(`losing/${node.index}`));
       }),
       this.#phase('returning', isAgreed, () => {
         for (const node of lost) assert.ok(node.start());
       }),
-    ];
+    );
     this.#monitor?.atRest();
     return phases;
   }
 
+  /** As redis-cli moves an empty slot. */
+  #moveSlot(source: SimNode, target: SimNode): void {
+    const [slot] = source.topology.slotsOf(source.topology.self);
+    const steps = [
+      [target, 'IMPORTING', source.id],
+      [source, 'MIGRATING', target.id],
+      [target, 'NODE', target.id],
+      [source, 'NODE', target.id],
+    ] as const;
+    for (const [node, ...words] of steps) {
+      const isDone = order(node, 'SETSLOT', `${slot}`, ...words);
+      while (!isDone()) this.world.run(1);
+    }
+  }
+
+  #join(member: SimNode): void {
+    const node = this.world.createNode();
+    assert.ok(node.start());
+    meetAll([node, member]);
+  }
+
   /**
-   * Nodes that know nobody, each with its share of the slots and an epoch of its own. They start within
+   * Nodes that know nobody, each with an epoch of its own, and the primaries with their slots. They start within
    * a tick, evenly: nodes whose ticks all come in the same millisecond, as those of no real cluster do,
    * have a hundred thousand first messages under way at once, with ten million gossip entries.
    */
@@ -168,11 +214,12 @@ class ScaleCluster {
       const dueMs = Math.floor((nodes.length * START_WITHIN_MS) / size);
       if (dueMs > world.nowMs) world.run(dueMs - world.nowMs);
     }
-    const edge = (i: number): number => Math.floor((i * SLOT_COUNT) / size);
+    const { voters } = world.options;
+    const edge = (i: number): number => Math.floor((i * SLOT_COUNT) / voters);
     nodes.forEach((node, i) => {
       const length = edge(i + 1) - edge(i);
       const slots = Array.from({ length }, (_, k) => edge(i) + k);
-      assert.ok(node.execute({ kind: 'addSlots', slots }).ok);
+      if (i < voters) assert.ok(node.execute({ kind: 'addSlots', slots }).ok);
       assert.ok(node.execute({ kind: 'setConfigEpoch', epoch: i + 1 }).ok);
     });
     world.run(BEFORE_MEETING_MS);
@@ -182,6 +229,8 @@ class ScaleCluster {
   /** Lets something happen, and waits for what comes of it. */
   #phase(phase: Phase, isOver: () => boolean, act: () => void): PhaseFigures {
     const { world, traffic } = this;
+    const follows = phase === 'resting' || phase === 'joining' || phase === 'losing';
+    if (follows) world.run(Math.round(PAUSE_MS * (1 + this.#dice.fraction() / 2)));
     const { nowMs } = world;
     const { messages, bytes } = traffic;
     act();
@@ -211,6 +260,16 @@ function meetAll([first, ...others]: readonly SimNode[]): void {
   }
 }
 
+/** Sends a subcommand of CLUSTER, which has to succeed. Returns whether the reply has come. */
+function order(node: SimNode, ...words: string[]): () => boolean {
+  let isDone = false;
+  node.send([['CLUSTER', ...words]], (reply) => {
+    assert.equal(reply, 'OK');
+    isDone = true;
+  });
+  return () => isDone;
+}
+
 /** Whether all tables say the same, that the cluster is served among it. */
 function agreement(world: ClusterWorld): () => boolean {
   const { nodes } = world;
@@ -226,17 +285,20 @@ function agreement(world: ClusterWorld): () => boolean {
   };
 }
 
-/** Whether everybody who is left knows of everybody who is lost. */
-function allFailed(left: readonly SimNode[], lost: readonly SimNode[]): () => boolean {
-  return () => {
-    const ids = lost.map(({ id }) => id);
-    return left.every(({ topology }) =>
+/** Whether all nodes that are left know of all failures, and of a successor for each if there are replicas. */
+function isRecovered(
+  left: readonly SimNode[],
+  lost: readonly SimNode[],
+  hasReplicas: boolean,
+): () => boolean {
+  const ids = lost.map(({ id }) => id);
+  return () =>
+    left.every(({ topology }) =>
       ids.every((id) => {
         const node = topology.find(id);
-        return node !== NO_NODE && topology.isFail(node);
+        return node !== NO_NODE && topology.isFail(node) && !(hasReplicas && topology.isVoter(node));
       }),
     );
-  };
 }
 
 /** Tenths are as much as a figure of one run says. */

@@ -4,14 +4,20 @@
 import { median } from '../../../scripts/bench-kit.ts';
 
 /** The phases of a cluster's life, in their order. */
-export const PHASES = ['forming', 'resting', 'losing', 'returning'] as const;
+export const PHASES = ['forming', 'resting', 'moving', 'joining', 'losing', 'returning'] as const;
 export type Phase = (typeof PHASES)[number];
+
+/**
+ * `default`: half of the nodes are replicas. `full` is the same with `slotmesh-short-messages no`, and `durable` with durable writes.
+ * `primaries`: there are no replicas.
+ */
+export const SETUPS = ['default', 'full', 'durable', 'primaries'] as const;
+export type Setup = (typeof SETUPS)[number];
 
 /** A cluster that is measured. */
 export interface ScaleCase {
   readonly nodes: number;
-  /** Whether nodes keep a write lease, for which each pings all others. */
-  readonly lease: 'on' | 'off';
+  readonly setup: Setup;
 }
 
 /** What one phase took. */
@@ -64,7 +70,7 @@ type Columns<Row> = readonly (readonly [heading: string, field: keyof Row & stri
 
 const PHASE_COLUMNS: Columns<PhaseFigures> = [
   ['nodes', 'nodes'],
-  ['lease', 'lease'],
+  ['setup', 'setup'],
   ['phase', 'phase'],
   ['virtual s', 'seconds'],
   ['messages per node', 'messagesPerNode'],
@@ -73,7 +79,7 @@ const PHASE_COLUMNS: Columns<PhaseFigures> = [
 
 const RUN_COLUMNS: Columns<RunFigures> = [
   ['nodes', 'nodes'],
-  ['lease', 'lease'],
+  ['setup', 'setup'],
   ['checked', 'checked'],
   ['virtual s', 'simulatedS'],
   ['messages', 'messages'],

@@ -2,13 +2,13 @@
 // logarithmic. A pure function of the figures, so that a test can tell whether the plot in the docs is
 // that of the table.
 
-import type { Phase, PhaseFigures, ScaleFigures } from './scale-figures.ts';
+import type { Phase, PhaseFigures, ScaleFigures, Setup } from './scale-figures.ts';
 
 /** A line of a panel: figures of one phase by the number of nodes. */
 interface Series {
   readonly name: string;
   readonly phase: Phase;
-  readonly lease: 'on' | 'off';
+  readonly setup: Setup;
 }
 
 interface Panel {
@@ -18,10 +18,10 @@ interface Panel {
 }
 
 const AT_REST: readonly Series[] = [
-  { name: 'at rest', phase: 'resting', lease: 'off' },
-  { name: 'at rest, lease', phase: 'resting', lease: 'on' },
-  { name: 'failing', phase: 'losing', lease: 'off' },
-  { name: 'failing, lease', phase: 'losing', lease: 'on' },
+  { name: 'at rest', phase: 'resting', setup: 'default' },
+  { name: 'at rest, full', phase: 'resting', setup: 'full' },
+  { name: 'failing', phase: 'losing', setup: 'default' },
+  { name: 'failing, full', phase: 'losing', setup: 'full' },
 ];
 
 const PANELS: readonly Panel[] = [
@@ -29,9 +29,9 @@ const PANELS: readonly Panel[] = [
     title: 'seconds until all agree',
     value: ({ seconds }) => seconds,
     series: [
-      { name: 'forms', phase: 'forming', lease: 'off' },
-      { name: 'knows whom it lost', phase: 'losing', lease: 'off' },
-      { name: 'has them back', phase: 'returning', lease: 'off' },
+      { name: 'forms', phase: 'forming', setup: 'default' },
+      { name: 'replaces a third', phase: 'losing', setup: 'default' },
+      { name: 'has them back', phase: 'returning', setup: 'default' },
     ],
   },
   {
@@ -75,9 +75,9 @@ export function scalePlot({ phases }: ScaleFigures): string {
 type Scale = (value: number) => number;
 
 function drawPanel(panel: Panel, phases: readonly PhaseFigures[], offset: number): string[] {
-  const lines = panel.series.map(({ phase, lease }) =>
+  const lines = panel.series.map(({ phase, setup }) =>
     phases
-      .filter((row) => row.phase === phase && row.lease === lease)
+      .filter((row) => row.phase === phase && row.setup === setup)
       .map((row): [number, number] => [row.nodes, panel.value(row)])
       .filter(([, value]) => value > 0),
   );

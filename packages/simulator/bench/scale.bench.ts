@@ -1,8 +1,8 @@
-// How a cluster grows: what it takes to form, to find out that a tenth of it is lost, and to come to
+// How a cluster grows: what it takes to form, to spread news, to replace a third of its primaries, and to come to
 // rest again, as there are more nodes.
 //
 // SLOTMESH_WRITE_DOCS=1 writes the figures, and their plot, to the docs. SLOTMESH_SCALE_NODES=10,30
-// runs these sizes only; 1,000 nodes take 20 minutes, and are not among those that run by default.
+// runs these sizes only; 1,000 nodes are not among those that run by default.
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -15,16 +15,18 @@ import {
   PHASES,
   parseFigures,
   replaceFigures,
+  SETUPS,
   type ScaleCase,
   type ScaleFigures,
+  type Setup,
 } from './scale-figures.ts';
 import { scalePlot } from './scale-plot.ts';
 
-const SIZES = [10, 30, 100, 300];
-/** With leases every node pings every other one: above this size that takes too long here. */
-const LEASE_NODES_MAX = 300;
+const SIZES = [10, 100, 300];
+/** Larger clusters would take too long. */
+const NODES_MAX: Readonly<Record<Setup, number>> = { default: Number.POSITIVE_INFINITY, full: 300, durable: 100, primaries: 300 };
 /** Of small clusters, in which chance decides more, the median of several is told. */
-const SEEDS_OF_SMALL = 5;
+const SEEDS_OF_SMALL = 15;
 const SMALL_NODES_MAX = 30;
 
 const PAGE = new URL('../docs/scale.md', import.meta.url);
@@ -32,7 +34,7 @@ const PLOT = new URL('../docs/scale.svg', import.meta.url);
 
 export async function run({ quick }: { readonly quick: boolean }): Promise<void> {
   const parts: ScaleFigures[] = [];
-  if (quick) parts.push(runScale({ nodes: 6, lease: 'on' }, 1));
+  if (quick) parts.push(runScale({ nodes: 6, setup: 'default' }, 1));
   else for (const scaleCase of casesOf(sizes())) parts.push(await measure(scaleCase));
   const figures: ScaleFigures = {
     phases: parts.flatMap(({ phases }) => phases),
@@ -51,18 +53,18 @@ function sizes(): number[] {
 }
 
 function casesOf(wanted: readonly number[]): ScaleCase[] {
-  const off = wanted.map((nodes): ScaleCase => ({ nodes, lease: 'off' }));
-  const on = wanted.map((nodes): ScaleCase => ({ nodes, lease: 'on' }));
-  return [...off, ...on.filter(({ nodes }) => nodes <= LEASE_NODES_MAX)];
+  return SETUPS.flatMap((setup) =>
+    wanted.filter((nodes) => nodes <= NODES_MAX[setup]).map((nodes) => ({ nodes, setup })),
+  );
 }
 
 /** Runs a case in a process of its own. */
-async function measure({ nodes, lease }: ScaleCase): Promise<ScaleFigures> {
+async function measure({ nodes, setup }: ScaleCase): Promise<ScaleFigures> {
   const worker = fileURLToPath(new URL('./scale-worker.ts', import.meta.url));
   const seeds = nodes <= SMALL_NODES_MAX ? SEEDS_OF_SMALL : 1;
   // Nearly everything that a message needs is garbage soon: it should not be copied about before.
-  const options = ['--max-semi-space-size=64', '--max-old-space-size=2600'];
-  const args = [...process.execArgv, ...options, worker, `${nodes}`, lease, `${seeds}`];
+  const options = ['--max-semi-space-size=64', '--max-old-space-size=8000'];
+  const args = [...process.execArgv, ...options, worker, `${nodes}`, setup, `${seeds}`];
   // What it says on the way goes to whoever waits: the largest take minutes.
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const figures = await text(child.stdout);
@@ -79,10 +81,10 @@ async function writeDocs(figures: ScaleFigures): Promise<void> {
 }
 
 function mergeFigures(former: ScaleFigures, now: ScaleFigures): ScaleFigures {
-  const isKept = ({ nodes, lease }: ScaleCase): boolean =>
-    !now.runs.some((one) => one.nodes === nodes && one.lease === lease);
+  const isKept = ({ nodes, setup }: ScaleCase): boolean =>
+    !now.runs.some((one) => one.nodes === nodes && one.setup === setup);
   const order = (a: ScaleCase, b: ScaleCase): number =>
-    a.lease.localeCompare(b.lease) || a.nodes - b.nodes;
+    SETUPS.indexOf(a.setup) - SETUPS.indexOf(b.setup) || a.nodes - b.nodes;
   return {
     phases: [...former.phases.filter(isKept), ...now.phases].sort(order),
     runs: [...former.runs.filter(isKept), ...now.runs].sort(order),

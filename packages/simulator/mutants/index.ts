@@ -18,6 +18,7 @@ import { type Mutant, MutantError } from './mutant.ts';
 import { RECOVERY } from './recovery.ts';
 import { REPLICATION } from './replication.ts';
 import { SERVER } from './server.ts';
+import { SHORT_MESSAGES } from './short-messages.ts';
 import { STORAGE } from './storage.ts';
 import { STRANGERS } from './strangers.ts';
 import { TOOL } from './tool.ts';
@@ -28,6 +29,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...EPOCHS,
   ...STRANGERS,
   ...LEASE,
+  ...SHORT_MESSAGES,
   ...STORAGE,
   ...ELECTIONS,
   ...REPLICATION,

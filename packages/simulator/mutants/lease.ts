@@ -73,9 +73,9 @@ export const LEASE: readonly Mutant[] = [
     edits: [
       {
         file: 'gossip/src/receive.ts',
-        find: 'if (isSignOfLife(context, link, sender)) {',
+        find: 'if (!isSignOfLife(context, link, sender)) return;',
         replace:
-          'context.topology.setPingAnswered(sender, context.nowMs);\n  if (isSignOfLife(context, link, sender)) {',
+          'context.topology.setPingAnswered(sender, context.nowMs);\n  if (!isSignOfLife(context, link, sender)) return;',
       },
     ],
     options: WRITTEN,

@@ -18,6 +18,7 @@ import { FILE_RULES } from './invariants/files.ts';
 import type { Invariant } from './invariants/invariant.ts';
 import { MEMBERSHIP_RULES } from './invariants/membership.ts';
 import { publishArrivesOnce } from './invariants/publishes.ts';
+import { SHORT_MESSAGE_RULES } from './invariants/short-messages.ts';
 import { slotsChangeHandsByRule } from './invariants/slot-moves.ts';
 import { TABLE_RULES } from './invariants/tables.ts';
 import { COMMANDS } from './operators/commands.ts';
@@ -52,7 +53,7 @@ export const REGISTRY: Registry = {
   invariants: [
     ...[...EPOCH_RULES, slotsChangeHandsByRule, ...TABLE_RULES, ...FAILURE_RULES],
     ...[...MEMBERSHIP_RULES, publishArrivesOnce, ...FILE_RULES, ...ELECTION_RULES],
-    ...[...CLIENT_RULES, ...DATA_RULES],
+    ...[...CLIENT_RULES, ...DATA_RULES, ...SHORT_MESSAGE_RULES],
   ],
   createWorld: (parts) => new ClusterWorld(parts),
 };

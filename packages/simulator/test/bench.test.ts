@@ -17,7 +17,7 @@ it('the bench of the engine runs', async () => {
 });
 
 it('the bench of growth runs, and its cluster goes through all phases', async () => {
-  expect(await quickOutput(runScale)).toMatch(/forming.*\n.*resting.*\n.*losing.*\n.*returning/);
+  expect(await quickOutput(runScale)).toMatch(/forming.*\n.*resting.*\n.*moving.*\n.*joining.*\n.*losing.*\n.*returning/);
 });
 
 /** Twice as many nodes, twice as long, four times the messages. */
@@ -26,7 +26,7 @@ function figuresOf(...sizes: number[]): ScaleFigures {
     phases: sizes.flatMap((nodes) => {
       const common = {
         nodes,
-        lease: 'off',
+        setup: 'default',
         messagesPerNode: nodes * nodes,
         kibPerNode: 2.5,
       } as const;
@@ -36,7 +36,7 @@ function figuresOf(...sizes: number[]): ScaleFigures {
       ] as const;
     }),
     runs: sizes.map((nodes) => ({
-      ...{ nodes, lease: 'off', checked: 'every step', simulatedS: nodes },
+      ...{ nodes, setup: 'default', checked: 'every step', simulatedS: nodes },
       ...{ messages: 3, cpuS: 0.5, peakMib: 100 },
     })),
   };
@@ -55,7 +55,7 @@ it('figures are read back from the tables in which they stand', () => {
   expect(replaceFigures(page, figures)).toBe(page);
   expect(() => replaceFigures('Before', figures)).toThrow('lacks');
   expect(() => parseFigures('Before')).toThrow('no table');
-  expect(() => parseFigures(page.replace('| 10 | off |', '| 10 |'))).toThrow(
+  expect(() => parseFigures(page.replace('| 10 | default |', '| 10 |'))).toThrow(
     'cells in | 10 | forming',
   );
 });

@@ -3,21 +3,16 @@
 import { expect, it } from 'vitest';
 import { Machines, NODE_TIMEOUT_MS } from '../support/machines.ts';
 
-function counter(machines: Machines, i: number, name: string): number {
-  const info = String(machines.call(i, 'CLUSTER INFO'));
-  return Number(new RegExp(`^cluster_stats_${name}:(\\d+)`, 'm').exec(info)?.[1] ?? 0);
-}
-
 it('counts the bytes of published messages on both sides, until CONFIG RESETSTAT', () => {
   const machines = new Machines(['', ''], 2);
   machines.call(0, `PUBLISH channel ${'x'.repeat(10_000)}`);
-  const sent = counter(machines, 0, 'pubsub_bytes_sent');
+  const sent = machines.counter(0, 'pubsub_bytes_sent');
   expect(sent).toBeGreaterThan(10_000);
-  expect(counter(machines, 1, 'pubsub_bytes_received')).toBe(sent);
-  expect(counter(machines, 1, 'bytes_received')).toBeGreaterThan(sent);
+  expect(machines.counter(1, 'pubsub_bytes_received')).toBe(sent);
+  expect(machines.counter(1, 'bytes_received')).toBeGreaterThan(sent);
   machines.call(0, 'CONFIG RESETSTAT');
-  expect(counter(machines, 0, 'pubsub_bytes_sent')).toBe(0);
-  expect(counter(machines, 0, 'messages_publish_sent')).toBe(0);
+  expect(machines.counter(0, 'pubsub_bytes_sent')).toBe(0);
+  expect(machines.counter(0, 'messages_publish_sent')).toBe(0);
 });
 
 it('counts published messages as memory of the links until they have left', () => {
@@ -30,7 +25,7 @@ it('counts published messages as memory of the links until they have left', () =
 
 it('pings more often with cluster-ping-interval', () => {
   const machines = new Machines(['cluster-ping-interval 100', ''], 2);
-  const [eager, usual] = [0, 1].map((i) => counter(machines, i, 'messages_ping_sent'));
+  const [eager, usual] = [0, 1].map((i) => machines.counter(i, 'messages_ping_sent'));
   expect(eager).toBeGreaterThan(usual);
 });
 

@@ -12,7 +12,7 @@ import {
 import type { Reply } from '@slotmesh/resp';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/load.ts';
-import type { Host } from '../../src/runtime/host.ts';
+import type { Connection, ConnectionHandler, Host } from '../../src/runtime/host.ts';
 import { Server } from '../../src/server.ts';
 import type { ServerOptions } from '../../src/server-parts.ts';
 import { plain } from './moving.ts';
@@ -117,6 +117,25 @@ export class Machines {
     return this.#machines[i].server as Server;
   }
 
+  process(i: number): VirtualProcess {
+    return this.#machines[i].process as VirtualProcess;
+  }
+
+  open(i: number, handler: ConnectionHandler): Connection {
+    const target = { host: this.#machines[i].address, port: PORT };
+    return this.network.connect(this.#clients, '10.9.0.1', target, handler);
+  }
+
+  client(i: number): MemoryClient {
+    return new MemoryClient((handler) => this.open(i, handler));
+  }
+
+  /** A counter of the bus in CLUSTER INFO. */
+  counter(i: number, name: string): number {
+    const info = String(this.call(i, 'CLUSTER INFO'));
+    return Number(new RegExp(`^cluster_stats_${name}:(\\d+)`, 'm').exec(info)?.[1] ?? 0);
+  }
+
   /** Since the machine's last start. */
   log(i: number): readonly string[] {
     return this.#machines[i].lines;
@@ -143,10 +162,7 @@ export class Machines {
 
   /** The reply to a command whose words are separated by spaces, or come as a list. `first` is answered before it. */
   call(i: number, command: string | string[], first?: string[]): unknown {
-    const target = { host: this.#machines[i].address, port: PORT };
-    const client = new MemoryClient((handler) =>
-      this.network.connect(this.#clients, '10.9.0.1', target, handler),
-    );
+    const client = this.client(i);
     let isReady = first === undefined;
     if (first !== undefined) {
       client.send(first, () => {

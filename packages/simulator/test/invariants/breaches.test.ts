@@ -190,6 +190,19 @@ const BREACHES: readonly Breach[] = [
     },
   },
   {
+    id: 'B2',
+    what: 'a node whose digest is that of no other',
+    says: /node 0 does not agree with node 1/,
+    breakIt: (_world, [a]) => a.core.share('something else'),
+  },
+  {
+    id: 'B3',
+    what: 'a primary without recent answers',
+    says: /node 0, \d+ ms ago: 1 of 3 voters answered/,
+    phase: 'resting',
+    breakIt: ({ history }, [a]) => patch(history.lease.of(a).answered, 'get', () => undefined),
+  },
+  {
     id: 'C5',
     what: 'two nodes that take writes to one slot',
     says: /node \d took a write to slot \d+ between two writes here/,
