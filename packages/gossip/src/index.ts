@@ -70,11 +70,20 @@
  * | after a start, takes its own host from the first PING of a member, unless it is configured | the files may be on another machine now |
  * | sends no time of a PONG for a node that it has not heard since its start; the receiver then takes no address from the entry | the node's file may have an old address |
  *
+ * **With the option `shortMessages`**, between nodes that both have it
+ *
+ * | what this package does | why |
+ * |---|---|
+ * | sends a digest of its table, and gossips only while the other node's digest differs | gossip is most of an idle node's traffic |
+ * | takes turns with the other node in sending PINGs; a primary asks further voters while it lacks recent answers of a majority | half of the messages |
+ * | warns all members of a late answer, and sends failure reports to three voters at once | failures would be found later with fewer messages |
+ * | sends published messages with the light header, also to Valkey | 24 bytes instead of 2,264 |
+ *
  * **Lease and duplicates**
  *
  * | what this package does | why |
  * |---|---|
- * | voters ping each other every quarter of the node timeout | the write lease depends on the answers |
+ * | voters that do not take turns ping each other every quarter of the node timeout | the write lease depends on the answers |
  * | some answers do not extend the write lease: those that a voter has marked, and those of peers that may have voted in their epoch. A voter marks its answers to a primary that was replaced, or that it has voted against | a primary that was paused would take writes until it hears its successor |
  * | a primary that was elected does not count for leases until the primary that it replaced follows it, or enough other voters know of the election | two parts of a cut network could both have a majority |
  * | a primary that was voted against and not replaced takes a new config epoch (`epochRenewed`) | its lease would stay closed |
