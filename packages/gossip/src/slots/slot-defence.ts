@@ -41,6 +41,12 @@ import { takeEpoch } from './config-epoch.ts';
  */
 const VOTERS_MIN = 3;
 
+/**
+ * Before the claimant hears of a defence, a collision with a third node may give it an even greater epoch. So one defence is not
+ * enough. But two nodes must not outdo each other forever.
+ */
+const DEFENCES_MAX = 5;
+
 /** This node has taken a slot that it imported. No other node knows that yet. */
 export function noteImport(context: GossipContext, nowMs: Millis, slot: number): void {
   const { topology, options, recentImports: former } = context;
@@ -54,15 +60,21 @@ export function noteImport(context: GossipContext, nowMs: Millis, slot: number):
 
 /** Notes whether a member knows that this node's slots are this node's. */
 export function noteAcceptsSlots(
-  { topology }: GossipContext,
+  context: GossipContext,
   sender: NodeIndex,
   header: BusHeader,
 ): void {
+  const { topology } = context;
   if (topology.hasStatus(sender, StatusBit.acceptsSlots)) return;
   const { self } = topology;
   const isOwnReplica = topology.primaryOf(sender) === self;
   if (!isOwnReplica && header.slots.intersects(topology.slotsOf(self))) return;
-  topology.setStatus(sender, StatusBit.acceptsSlots, true);
+  noteInformed(context, sender);
+}
+
+function noteInformed({ topology, defences }: GossipContext, node: NodeIndex): void {
+  topology.setStatus(node, StatusBit.acceptsSlots, true);
+  defences.delete(node);
 }
 
 /**
@@ -81,8 +93,9 @@ export function defendSlots(
   if (!isImport && !isUninformed(context, claimant)) return false;
   if (!takeEpoch(context, 1)) return false;
   dirty.broadcast = true;
-  // From now on the claimant knows it. Two nodes must not outdo each other forever.
-  topology.setStatus(claimant, StatusBit.acceptsSlots, true);
+  const count = (context.defences.get(claimant) ?? 0) + 1;
+  context.defences.set(claimant, count);
+  if (count === DEFENCES_MAX) noteInformed(context, claimant);
   context.recentImports?.outbid.add(claimant);
   const configEpoch = topology.configEpochOf(topology.self);
   context.notice({ kind: 'slotsDefended', id: topology.idOf(claimant), configEpoch });

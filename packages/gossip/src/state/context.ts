@@ -186,6 +186,8 @@ export class GossipContext {
   readonly disputes: Set<NodeIndex> = new Set();
   /** Keyed by claimant. */
   readonly settledClaims: Map<NodeIndex, SettledClaim> = new Map();
+  /** How often this node has defended its slots against a claimant that has not given in yet. */
+  readonly defences: Map<NodeIndex, number> = new Map();
   /** When this node learned that a replica had become a primary. */
   readonly promotedMs: Map<NodeIndex, Millis> = new Map();
   readonly duplicates: DuplicateIdState;
@@ -386,6 +388,7 @@ export class GossipContext {
     this.warned.delete(node);
     this.reconnectNow.delete(node);
     this.settledClaims.delete(node);
+    this.defences.delete(node);
     this.promotedMs.delete(node);
     this.endCycle(node);
     topology.removeNode(node);
