@@ -113,7 +113,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#facts = facts;
     this.#options = options;
     this.#gossip = new Gossip({ ...parts, options, facts });
-    this.#failover = new Failover({ topology, options, random, facts, nowMs });
+    this.#failover = new Failover({ topology, options, random, facts, nowMs, tellsEpochs: true });
     this.#failoverSink = new FailoverSink(this.#gossip);
     this.#clusterState = new ClusterState(nowMs, topology);
     this.#lease = new Lease(topology, this.#gossip);

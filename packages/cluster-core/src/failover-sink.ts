@@ -35,8 +35,8 @@ export class FailoverSink implements EffectSink<FailoverEffect> {
   readonly push = (effect: FailoverEffect): void => {
     switch (effect.kind) {
       case 'tell': {
-        const { to, message, messageFlags } = effect;
-        this.#gossip.tell(this.#nowMs, to, message, messageFlags, this.#effects);
+        const { to, message, messageFlags, epoch } = effect;
+        this.#gossip.tell(this.#nowMs, to, message, messageFlags, this.#effects, epoch);
         break;
       }
       case 'askForPause':

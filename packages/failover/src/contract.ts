@@ -39,6 +39,8 @@ export type FailoverEffect =
       readonly to: NodeIndex | 'allMembers';
       readonly message: FailoverMessageKind;
       readonly messageFlags: number;
+      /** The epoch of a vote. The header has it in place of the current epoch, or the vote could count in a later election. */
+      readonly epoch?: number;
     }
   /** Ask the primary to stop writes. */
   | { readonly kind: 'askForPause' }

@@ -22,6 +22,7 @@ import type {
   FailoverOptions,
   Rank,
 } from './contract.ts';
+import { electionEpoch } from './election-epoch.ts';
 import { electionRetryMs, LATE_VOTES_MS } from './limits.ts';
 import type { ManualFailover } from './manual-failover.ts';
 import { electionPresets } from './rank.ts';
@@ -33,6 +34,8 @@ const OBSTACLE_REPEAT_MS = 10_000;
  * gone by then. An attempt that has expired is always reported: the next one may begin before a repetition.
  */
 const OBSTACLE_QUIET_MS = 5000;
+
+const NEVER = Number.POSITIVE_INFINITY;
 
 /** One attempt to be elected. */
 interface Attempt {
@@ -50,8 +53,8 @@ interface Attempt {
    * vote would be enough.
    */
   majority: number;
-  /** When another primary was first seen with this attempt's epoch, or a later one. Null: none was. */
-  overtakenMs: Millis | null;
+  /** Another shard has competed for this attempt's epoch, so the attempt ends at this time. Infinity: none has. */
+  lostMs: Millis;
 }
 
 export interface ElectionParts {
@@ -67,6 +70,8 @@ export class Election {
   readonly #random: Random;
   readonly #manual: ManualFailover;
   #attempt: Attempt | null = null;
+  /** Attempts in whose epoch a replica of another shard has asked too. */
+  #collisions = 0;
   #hasPolicyFailed = false;
   /** Until when the data were complete under an earlier primary of this shard. Null: unknown, or of another shard. */
   #inheritedMs: Millis | null = null;
@@ -84,6 +89,7 @@ export class Election {
   reset(): void {
     this.#inheritedMs = null;
     this.#attempt = null;
+    this.#collisions = 0;
     this.#hasPolicyFailed = false;
     this.#obstacle = null;
   }
@@ -98,6 +104,20 @@ export class Election {
     const attempt = this.#attempt;
     if (attempt === null || attempt.epoch === 0 || currentEpoch < attempt.epoch) return;
     if (this.#topology.isVoter(sender)) attempt.voters.add(this.#topology.idOf(sender));
+  }
+
+  /**
+   * Handles the request of another candidate. If it is for another shard and has this attempt's epoch, the votes may be split. The
+   * wait for them doubles with each collision, or candidates would give up for ever before slow voters have answered.
+   */
+  onRequest(nowMs: Millis, sender: NodeIndex, epoch: number): void {
+    const topology = this.#topology;
+    const attempt = this.#attempt;
+    if (attempt === null || attempt.epoch === 0 || attempt.epoch !== epoch) return;
+    // Voters that have chosen another replica of this shard would refuse the next request too.
+    if (topology.primaryOf(sender) === topology.primaryOf(topology.self)) return;
+    if (attempt.manualEndMs !== 0 || attempt.lostMs !== NEVER) return;
+    attempt.lostMs = nowMs + LATE_VOTES_MS * 2 ** this.#collisions++;
   }
 
   /**
@@ -143,7 +163,7 @@ export class Election {
       return null;
     }
     if (attempt.epoch === 0) {
-      const epoch = epochAfter(topology, 1);
+      const epoch = isManual ? epochAfter(topology, 1) : electionEpoch(topology, options, nowMs);
       if (epoch === null) {
         this.#reportObstacle(nowMs, options, 'epochsUsedUp', effects);
         return null;
@@ -183,15 +203,16 @@ export class Election {
   }
 
   /**
-   * Whether it is time for the next attempt. If several primaries fail at once, their replicas compete
-   * for epochs. A replica that has lost its epoch to another shard gets no more votes in it, so it
-   * waits only for those in flight.
+   * Whether it is time for the next attempt. Voters that run Redis, Valkey or an earlier release give no
+   * more votes in an epoch once another shard has won a later one, so the replica waits only for those
+   * in flight.
    */
   #isOver(nowMs: Millis, { nodeTimeoutMs }: FailoverOptions, attempt: Attempt): boolean {
     if (nowMs - attempt.startMs > electionRetryMs(nodeTimeoutMs)) return true;
     if (attempt.epoch === 0) return false;
-    if (attempt.overtakenMs === null && this.#isTaken(attempt.epoch)) attempt.overtakenMs = nowMs;
-    return attempt.overtakenMs !== null && nowMs - attempt.overtakenMs > LATE_VOTES_MS;
+    const soonMs = nowMs + LATE_VOTES_MS;
+    if (attempt.lostMs > soonMs && this.#isTaken(attempt.epoch)) attempt.lostMs = soonMs;
+    return nowMs > attempt.lostMs;
   }
 
   /** Whether the primary of another shard has this config epoch, or a greater one. */
@@ -216,7 +237,7 @@ export class Election {
       epoch: 0,
       voters: new Set<string>(),
       majority: 0,
-      overtakenMs: null,
+      lostMs: NEVER,
     };
     if (manualEndMs !== 0) return { startMs: nowMs, rank: { own: 0, shard: 0 }, ...none };
     return this.#askPolicy(options, effects, (policy, candidate) => {

@@ -40,6 +40,8 @@ export interface FailoverParts {
   readonly random: Random;
   readonly facts: FailoverFacts;
   readonly nowMs: Millis;
+  /** The caller sends the `epoch` of a `tell`. Only then does this node vote in epochs that it has passed. Default: false. */
+  readonly tellsEpochs?: boolean;
 }
 
 type Reconfiguration = Extract<FailoverNotice, { readonly kind: 'reconfigured' }>['reason'];
@@ -68,7 +70,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.options = { ...failoverDefaults, ...parts.options };
     this.#topology = topology;
     this.#facts = facts;
-    this.#voter = new Voter(topology, nowMs);
+    this.#voter = new Voter(topology, nowMs, parts.tellsEpochs ?? false);
     this.#manual = new ManualFailover(topology, facts);
     this.#election = new Election({ topology, facts, random, manual: this.#manual });
     this.#migration = new ReplicaMigration(topology);
@@ -131,6 +133,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
       case 'failoverAuthRequest':
         this.#voter.regainMemory(effects);
         this.#voter.onRequest(nowMs, options, sender, message, effects);
+        this.#election.onRequest(nowMs, sender, message.header.currentEpoch);
         break;
       case 'failoverAuthAck':
         this.#election.onVote(sender, message.header.currentEpoch);

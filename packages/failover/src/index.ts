@@ -18,6 +18,7 @@
  * | marks answers to a primary after voting against it, while the vote can be used; the marked answers do not extend its lease | the same, from the other side | `lease` |
  * | does not vote after its own election until the primary that it replaced follows it, or enough other voters know of the election | the replaced primary may still vote, and two parts of a cut network could both have a majority | `lease` |
  * | votes again for the same candidate at any time; the pause of two node timeouts is for other replicas of the primary | one replica cannot win against itself, and a failover may follow another at once | – |
+ * | votes in an epoch that it has passed within two node timeouts without a vote in it, unless a later request is about the same primary | the requests of several shards arrive in any order | `tellsEpochs` of the parts |
  * | without its vote history, votes only in epochs after the greatest one that a majority knows | a voter must not vote twice in an epoch because a file was lost | – |
  *
  * **Candidates**
@@ -30,7 +31,9 @@
  * | keeps the age of its data when it follows another primary of its shard (as Valkey does) | that primary may fail before the replica has reached it | – |
  * | starts an election only if this node or a voter finds that the primary has failed, not because of a FAIL message alone | one confused node must not start elections everywhere | – |
  * | replaces a primary that has reported itself as failed, because it has no data, at once; the age of the replica's data does not matter, and the primary may vote for its replica | there may be no majority without it | – |
- * | stands again half a second after another shard has won its epoch, or a later one | Redis waits four node timeouts, although no vote can come | – |
+ * | while several primaries are failing, skips to an epoch that only its shard uses; with `lease`, only if all reachable voters have it | candidates of different shards would split the votes of one epoch | – |
+ * | draws the random part of its delay from a range that no other replica of its shard has | voters that are split between two replicas elect neither for two node timeouts | `electionStrategy: 'redis'` |
+ * | stands again half a second after another shard has asked in its epoch, or has won that or a later one; each collision doubles the wait after the next | Redis waits four node timeouts, although no vote can come | – |
  * | drops an election that was won if the primary has a greater config epoch by then | its slots would have no owner | – |
  * | tells other nodes that it sees its primary as failed, as Valkey 9 does | Valkey's best replica does not have to wait then | – |
  * | `electionStrategy: 'valkey9'` uses the delays of Valkey 9 instead of Redis's | | itself |

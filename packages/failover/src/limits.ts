@@ -8,6 +8,9 @@ export const ELECTION_DELAY_MS = 500;
 /** ... and up to this much longer, so that replicas do not ask at the same time. */
 export const ELECTION_JITTER_MS = 500;
 
+/** Replicas of one shard ask at least this far apart: a tick, and the time to save and send a request. */
+export const SIBLING_GAP_MS = 150;
+
 /** A candidate that has lost its epoch to another shard waits this long for votes in flight. */
 export const LATE_VOTES_MS = 500;
 

@@ -4,17 +4,17 @@
 import type { Random } from '@slotmesh/machine';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
 import type { ElectionPolicy, ElectionStrategy, FailoverOptions, Rank } from './contract.ts';
-import { ELECTION_DELAY_MS, ELECTION_JITTER_MS, RANK_DELAY_MS } from './limits.ts';
+import { ELECTION_DELAY_MS, ELECTION_JITTER_MS, RANK_DELAY_MS, SIBLING_GAP_MS } from './limits.ts';
 
-/** With equal offsets Redis relies on the random delay. A rank only gets worse. */
+/** With equal offsets the smaller id has the shorter delay. A rank only gets worse. */
 const redis: Required<ElectionPolicy> = {
   asksEarly: false,
   rank({ topology, offset }) {
     const ahead = siblings(topology).filter((node) => topology.offsetOf(node) > offset);
     return { own: ahead.length, shard: 0 };
   },
-  delayMs(_candidate, rank, random) {
-    return ELECTION_DELAY_MS + random.below(ELECTION_JITTER_MS) + rank.own * RANK_DELAY_MS;
+  delayMs({ topology }, rank, random) {
+    return ELECTION_DELAY_MS + jitterMs(topology, random) + rank.own * RANK_DELAY_MS;
   },
   shiftMs: (_candidate, before, after) => Math.max(after.own - before.own, 0) * RANK_DELAY_MS,
 };
@@ -78,6 +78,20 @@ function siblings(topology: Topology): NodeIndex[] {
   return topology
     .replicasOf(topology.primaryOf(self))
     .filter((node) => node !== self && !topology.hasStatus(node, StatusBit.noFailover));
+}
+
+/**
+ * The random part of Redis's delay. Each replica of a shard draws from a part of its own, in the order of the ids. In Redis two of them
+ * can ask at the same moment, and voters that are split between them elect neither for two node timeouts.
+ */
+function jitterMs(topology: Topology, random: Random): number {
+  const ownId = topology.idOf(topology.self);
+  const others = siblings(topology);
+  const place = others.filter((node) => topology.idOf(node) < ownId).length;
+  const count = others.length + 1;
+  const gapMs = Math.min(SIBLING_GAP_MS, Math.floor(ELECTION_JITTER_MS / count));
+  const partMs = Math.floor((ELECTION_JITTER_MS - others.length * gapMs) / count);
+  return place * (partMs + gapMs) + random.below(Math.max(partMs, 1));
 }
 
 /**

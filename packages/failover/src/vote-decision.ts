@@ -29,6 +29,8 @@ export interface VoteRequest {
   readonly isForced: boolean;
   /** This voter's last vote about the primary went to the same candidate. */
   readonly isRepeated?: boolean;
+  /** This voter has passed the request's epoch a moment ago, without a vote in it. The vote must name that epoch. */
+  readonly isEpochOpen?: boolean;
 }
 
 /** The time now, and when the voter started. */
@@ -49,10 +51,12 @@ export function decideVote(
 ): VoteRefusal | null {
   const { currentEpoch, lastVoteEpoch } = topology;
   if (!topology.isVoter(topology.self)) return { reason: 'notAVoter' };
-  if (request.currentEpoch < currentEpoch) {
+  const isOvertaken = request.currentEpoch < currentEpoch;
+  if (isOvertaken && !mayVoteLate(topology, request)) {
     return { reason: 'oldEpoch', requestEpoch: request.currentEpoch, currentEpoch };
   }
-  if (lastVoteEpoch >= currentEpoch) return { reason: 'alreadyVoted', epoch: currentEpoch };
+  const hasVoted = !isOvertaken && lastVoteEpoch >= currentEpoch;
+  if (hasVoted) return { reason: 'alreadyVoted', epoch: currentEpoch };
   if (topology.isPrimary(request.candidate)) return { reason: 'isPrimary' };
   const primary = topology.primaryOf(request.candidate);
   if (primary === NO_NODE) return { reason: 'primaryUnknown' };
@@ -74,6 +78,17 @@ export function decideVote(
   return options.lease && !request.isForced && !hasSteppedDown
     ? leaseObstacle(topology, primary, options, times)
     : null;
+}
+
+/** Whether a request of an earlier epoch is still valid, because the later epochs belong to other shards. */
+function mayVoteLate(topology: Topology, request: VoteRequest): boolean {
+  const { candidate, currentEpoch: epoch } = request;
+  const primary = topology.primaryOf(candidate);
+  if (!request.isEpochOpen || request.isForced || primary === NO_NODE) return false;
+  if (epoch <= Math.max(topology.votedEpoch(primary), topology.configEpochOf(primary))) return false;
+  // A primary may have taken the epoch without votes.
+  for (const node of topology.nodes()) if (topology.configEpochOf(node) === epoch) return false;
+  return true;
 }
 
 /** Finds a slot whose owner has a greater config epoch than the candidate knows. */

@@ -10,6 +10,7 @@ import { type BareMessage, MessageFlag } from '@slotmesh/cluster-bus';
 import type { EffectSink, Millis } from '@slotmesh/machine';
 import { type NodeIndex, type Topology, voteValidityMs } from '@slotmesh/topology';
 import type { FailoverEffect, FailoverOptions, VoteRefusal } from './contract.ts';
+import { OpenEpochs } from './open-epochs.ts';
 import { policyOf } from './rank.ts';
 import { decideVote, type VoteRequest } from './vote-decision.ts';
 
@@ -30,9 +31,16 @@ export class Voter {
   readonly #pending = new Map<NodeIndex, PendingRequest>();
   /** The id of the candidate that got the last vote about each primary. */
   readonly #votedFor = new Map<NodeIndex, string>();
+  /** The greatest epoch of a request about each primary. It outdates the requests of that primary's other replicas. */
+  readonly #askedEpochs = new Map<NodeIndex, number>();
+  readonly #openEpochs: OpenEpochs;
+  readonly #votesLate: boolean;
 
-  constructor(topology: Topology, nowMs: Millis) {
+  /** `votesLate`: it votes in open epochs too. */
+  constructor(topology: Topology, nowMs: Millis, votesLate: boolean) {
     this.#topology = topology;
+    this.#openEpochs = new OpenEpochs(topology);
+    this.#votesLate = votesLate;
     this.#startedMs = nowMs;
   }
 
@@ -51,6 +59,10 @@ export class Voter {
       isForced: (header.messageFlags & MessageFlag.forceAck) !== 0,
     };
     this.#pending.delete(candidate);
+    this.#openEpochs.update(nowMs, options.nodeTimeoutMs);
+    const primary = this.#topology.primaryOf(candidate);
+    const askedEpoch = this.#askedEpochs.get(primary) ?? 0;
+    this.#askedEpochs.set(primary, Math.max(askedEpoch, request.currentEpoch));
     const refusal = this.#answer(nowMs, options, request, effects);
     if (refusal === null || refusal.reason === 'notAVoter') return;
     const id = this.#topology.idOf(candidate);
@@ -67,6 +79,7 @@ export class Voter {
 
   /** Tries again to answer the requests that were kept. */
   review(nowMs: Millis, options: FailoverOptions, effects: EffectSink<FailoverEffect>): void {
+    this.#openEpochs.update(nowMs, options.nodeTimeoutMs);
     for (const [candidate, { request, untilMs }] of this.#pending) {
       const isOver = nowMs > untilMs || !this.#topology.has(candidate);
       const refusal = isOver ? null : this.#answer(nowMs, options, request, effects);
@@ -87,14 +100,16 @@ export class Voter {
     const id = topology.idOf(candidate);
     const primary = topology.primaryOf(candidate);
     const isRepeated = this.#votedFor.get(primary) === id;
-    const refusal = decideVote(topology, options, { ...request, isRepeated }, times);
-    if (refusal !== null) return refusal;
     const epoch = request.currentEpoch;
-    topology.lastVoteEpoch = epoch;
+    const isLatest = epoch === this.#askedEpochs.get(primary);
+    const isEpochOpen = this.#votesLate && isLatest && this.#openEpochs.has(epoch);
+    const refusal = decideVote(topology, options, { ...request, isRepeated, isEpochOpen }, times);
+    if (refusal !== null) return refusal;
+    this.#openEpochs.noteVote(epoch);
     topology.setVoted(primary, nowMs, epoch);
     this.#votedFor.set(primary, id);
     effects.push({ kind: 'persist', durable: true });
-    effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0 });
+    effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0, epoch });
     effects.push({ kind: 'notice', notice: { kind: 'voteGranted', id, epoch } });
     return null;
   }
@@ -130,5 +145,7 @@ export class Voter {
   reset(): void {
     this.#pending.clear();
     this.#votedFor.clear();
+    this.#askedEpochs.clear();
+    this.#openEpochs.reset();
   }
 }

@@ -122,6 +122,7 @@ export class Bench {
       random: random ?? seededRandom(1),
       facts: this.facts,
       nowMs: this.nowMs,
+      tellsEpochs: true,
     });
   }
 

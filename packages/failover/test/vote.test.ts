@@ -243,12 +243,11 @@ describe('a voter', () => {
     expect(short(bench.run(100))).toContain('voteGranted');
   });
 
-  it('drops a kept request when a later election has started or its time is over', () => {
+  it('drops a kept request when another replica of the shard has asked later, or its time is over', () => {
     const bench = voter();
     bench.topology.clearFail(bench.node('a'));
     bench.message('failoverAuthRequest', 'd', { currentEpoch: 7 });
-    bench.topology.currentEpoch = 8;
-    bench.settle();
+    bench.message('failoverAuthRequest', 'e', { currentEpoch: 8, configEpoch: 0 });
     bench.fail('a');
     expect(short(bench.run(5000))).toEqual([]);
     bench.topology.clearFail(bench.node('a'));

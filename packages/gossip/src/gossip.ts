@@ -226,17 +226,18 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     this.#context.isPaused = isPaused;
   }
 
-  /** Sends a message that consists of a header only, with these message flags. */
+  /** Sends a message that consists of a header only, with these message flags. `currentEpoch`: that of a vote. */
   tell(
     nowMs: Millis,
     to: NodeIndex | 'allMembers',
     kind: BareMessage['kind'],
     messageFlags: number,
     effects: EffectSink<GossipEffect>,
+    currentEpoch: number = this.topology.currentEpoch,
   ): void {
     const context = this.#context;
     context.begin(nowMs, effects);
-    const message: BareMessage = { kind, header: buildHeader(context, messageFlags) };
+    const message: BareMessage = { kind, header: { ...buildHeader(context, messageFlags), currentEpoch } };
     if (to === 'allMembers') context.broadcast(message);
     else context.send(this.topology.outboundLink(to), message);
     context.end();

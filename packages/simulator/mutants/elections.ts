@@ -1,7 +1,7 @@
 // Mutants of elections and votes.
 
 import type { Mutant } from './mutant.ts';
-import { ELECTED, HANDED_OVER, RESTARTED } from './settings.ts';
+import { ELECTED, ELECTED_AT_ONCE, HANDED_OVER, RESTARTED } from './settings.ts';
 
 export const ELECTIONS: readonly Mutant[] = [
   {
@@ -53,9 +53,9 @@ export const ELECTIONS: readonly Mutant[] = [
       },
       {
         file: 'failover/src/voter.ts',
-        find: "effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0 });",
+        find: "effects.push({ kind: 'notice', notice: { kind: 'voteGranted', id, epoch } });",
         replace:
-          "effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0 }); effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0 });",
+          "effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0, epoch }); effects.push({ kind: 'notice', notice: { kind: 'voteGranted', id, epoch } });",
       },
     ],
     options: ELECTED,
@@ -86,7 +86,7 @@ export const ELECTIONS: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/vote-decision.ts',
-        find: "if (lastVoteEpoch >= currentEpoch) return { reason: 'alreadyVoted', epoch: currentEpoch };",
+        find: "if (hasVoted) return { reason: 'alreadyVoted', epoch: currentEpoch };",
         replace: '',
       },
       {
@@ -99,6 +99,49 @@ export const ELECTIONS: readonly Mutant[] = [
     foundBy: ['A2', 'A4', 'A5'],
     seedsMean: 1,
     seedsMax: 10,
+  },
+  {
+    name: 'two-votes-in-a-passed-epoch',
+    source: 'rule A2',
+    breaks: 'A voter remembers its greatest vote only, and votes again in an earlier epoch.',
+    edits: [
+      {
+        file: 'failover/src/open-epochs.ts',
+        find: '&& !this.#voted.has(epoch)',
+        replace: '',
+      },
+    ],
+    script: 'overtaken-requests',
+    foundBy: ['A2'],
+  },
+  {
+    name: 'late-vote-names-current-epoch',
+    source: 'rules A2 and A3',
+    breaks: 'A vote in an earlier epoch has the current one in its header.',
+    edits: [
+      {
+        file: 'cluster-core/src/failover-sink.ts',
+        find: 'this.#effects, epoch)',
+        replace: 'this.#effects)',
+      },
+    ],
+    options: ELECTED_AT_ONCE,
+    foundBy: ['A2', 'A3'],
+    seedsMean: 1,
+    seedsMax: 10,
+  },
+  {
+    name: 'shards-share-epochs',
+    source: 'S15',
+    breaks: 'The replicas of several failed primaries all ask in the next epoch, and split the votes.',
+    edits: [
+      {
+        file: 'failover/src/election-epoch.ts',
+        find: 'if (!sharesEpochs(topology, options, voters, nowMs))',
+        replace: 'if (true)',
+      },
+    ],
+    script: 'elections-at-once',
   },
   {
     name: 'vote-forgotten-by-restart',
@@ -123,7 +166,7 @@ export const ELECTIONS: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/election.ts',
-        find: 'epochAfter(topology, 1)',
+        find: 'isManual ? epochAfter(topology, 1) : electionEpoch(topology, options, nowMs)',
         replace: 'epochAfter(topology, 0)',
       },
     ],
@@ -215,8 +258,8 @@ export const ELECTIONS: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/rank.ts',
-        find: 'random.below(ELECTION_JITTER_MS) + rank.own * RANK_DELAY_MS',
-        replace: 'random.below(ELECTION_JITTER_MS)',
+        find: 'jitterMs(topology, random) + rank.own * RANK_DELAY_MS',
+        replace: 'jitterMs(topology, random)',
       },
     ],
     script: 'failover-best-offset',

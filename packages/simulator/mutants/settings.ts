@@ -182,6 +182,17 @@ export const RESTARTED: Options = {
   ],
 };
 
+/** Several of seven primaries end at once, and messages overtake each other. */
+export const ELECTED_AT_ONCE: Options = {
+  ...ELECTED,
+  nodes: 14,
+  voters: 7,
+  replication: { ...(REPLICATED.replication as SimulationOptions['replication']), replicas: 7 },
+  delay: { minMs: 1, meanMs: 60 },
+  workloads: [],
+  faults: [{ name: 'crash', everyMs: 3000, options: { powerLoss: 0, nodesMax: 5, timeoutsMax: 5 } }],
+};
+
 /** Primaries are cut off and replaced while clients write. The backlog still has the writes since the election when they return. */
 export const DIVERGED: Options = {
   ...REPLICATED,

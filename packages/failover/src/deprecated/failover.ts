@@ -16,6 +16,7 @@ export class PublicFailover extends Failover {
   constructor(parts: WithDefaults<FailoverParts>);
   constructor(parts: WithDefaults<FailoverParts>) {
     const { topology, options = {}, random, facts = factsWithoutData, nowMs } = parts;
-    super({ topology, options, random, facts: withDefaultFacts(facts), nowMs });
+    const { tellsEpochs = false } = parts;
+    super({ topology, options, random, facts: withDefaultFacts(facts), nowMs, tellsEpochs });
   }
 }
