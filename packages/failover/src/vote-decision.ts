@@ -85,7 +85,8 @@ function mayVoteLate(topology: Topology, request: VoteRequest): boolean {
   const { candidate, currentEpoch: epoch } = request;
   const primary = topology.primaryOf(candidate);
   if (!request.isEpochOpen || request.isForced || primary === NO_NODE) return false;
-  if (epoch <= Math.max(topology.votedEpoch(primary), topology.configEpochOf(primary))) return false;
+  if (epoch <= Math.max(topology.votedEpoch(primary), topology.configEpochOf(primary)))
+    return false;
   // A primary may have taken the epoch without votes.
   for (const node of topology.nodes()) if (topology.configEpochOf(node) === epoch) return false;
   return true;

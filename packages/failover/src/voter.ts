@@ -109,7 +109,13 @@ export class Voter {
     topology.setVoted(primary, nowMs, epoch);
     this.#votedFor.set(primary, id);
     effects.push({ kind: 'persist', durable: true });
-    effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0, epoch });
+    effects.push({
+      kind: 'tell',
+      to: candidate,
+      message: 'failoverAuthAck',
+      messageFlags: 0,
+      epoch,
+    });
     effects.push({ kind: 'notice', notice: { kind: 'voteGranted', id, epoch } });
     return null;
   }

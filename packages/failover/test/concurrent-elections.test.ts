@@ -19,7 +19,8 @@ describe('the epoch of a candidate', () => {
   function candidate(primary: string, failed: string, currentEpoch: number): Bench {
     const bench = new Bench(threeShards('d'));
     addReplica(bench.topology, 'd', primary);
-    for (const voter of 'abc') bench.topology.setStatus(bench.node(voter), StatusBit.leaseAware, true);
+    for (const voter of 'abc')
+      bench.topology.setStatus(bench.node(voter), StatusBit.leaseAware, true);
     for (const voter of failed) bench.fail(voter);
     bench.topology.currentEpoch = currentEpoch;
     return bench;

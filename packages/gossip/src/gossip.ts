@@ -237,7 +237,10 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   ): void {
     const context = this.#context;
     context.begin(nowMs, effects);
-    const message: BareMessage = { kind, header: { ...buildHeader(context, messageFlags), currentEpoch } };
+    const message: BareMessage = {
+      kind,
+      header: { ...buildHeader(context, messageFlags), currentEpoch },
+    };
     if (to === 'allMembers') context.broadcast(message);
     else context.send(this.topology.outboundLink(to), message);
     context.end();

@@ -133,7 +133,8 @@ export const ELECTIONS: readonly Mutant[] = [
   {
     name: 'shards-share-epochs',
     source: 'S15',
-    breaks: 'The replicas of several failed primaries all ask in the next epoch, and split the votes.',
+    breaks:
+      'The replicas of several failed primaries all ask in the next epoch, and split the votes.',
     edits: [
       {
         file: 'failover/src/election-epoch.ts',

@@ -190,7 +190,9 @@ export const ELECTED_AT_ONCE: Options = {
   replication: { ...(REPLICATED.replication as SimulationOptions['replication']), replicas: 7 },
   delay: { minMs: 1, meanMs: 60 },
   workloads: [],
-  faults: [{ name: 'crash', everyMs: 3000, options: { powerLoss: 0, nodesMax: 5, timeoutsMax: 5 } }],
+  faults: [
+    { name: 'crash', everyMs: 3000, options: { powerLoss: 0, nodesMax: 5, timeoutsMax: 5 } },
+  ],
 };
 
 /** Primaries are cut off and replaced while clients write. The backlog still has the writes since the election when they return. */
