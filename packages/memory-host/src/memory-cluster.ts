@@ -7,7 +7,12 @@ import { findProblem, type Problem } from './cluster-health.ts';
 import { emptyDataFile, formedFiles, newNodeId } from './formed-cluster.ts';
 import type { MemoryNode } from './memory-node.ts';
 import { MemoryProxy } from './memory-proxy.ts';
-import { MemoryClusterError, MemoryServers, type MemoryServersOptions } from './memory-servers.ts';
+import {
+  MemoryClusterError,
+  MemoryServers,
+  type MemoryServersOptions,
+  numberedAddress,
+} from './memory-servers.ts';
 import { UNIX_START_MS } from './virtual-process.ts';
 
 const CONFIG_FILE = 'nodes.conf';
@@ -92,7 +97,7 @@ export class MemoryCluster extends MemoryServers {
       network: this.network,
       random: seededRandom(seed, this.nodes.length + number + 1),
       machine: `proxy ${number}`,
-      address: ports === undefined ? `10.2.0.${number + 1}` : this.nodes[0].address,
+      address: ports === undefined ? numberedAddress(2, number + 1) : this.nodes[0].address,
       port,
       unixStartMs,
       settings: { cluster, ...settings },

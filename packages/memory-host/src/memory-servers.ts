@@ -166,9 +166,14 @@ export class MemoryServers {
   }
 }
 
+/** The address of a machine in the network 10.`network`.0.0/16. */
+export function numberedAddress(network: number, machine: number): string {
+  return `10.${network}.${machine >> 8}.${machine & 255}`;
+}
+
 function ownAddresses(count: number, port: number): Place[] {
   return Array.from({ length: count }, (_, i) => {
-    return { host: `10.0.${i >> 8}.${(i & 255) + 1}`, port, busPort: port + BUS_PORT_OFFSET };
+    return { host: numberedAddress(0, i + 1), port, busPort: port + BUS_PORT_OFFSET };
   });
 }
 

@@ -63,3 +63,14 @@ it('has slow machines', () => {
   servers.call(0, 'PING');
   expect(servers.time.nowMs).toBeGreaterThanOrEqual(nowMs + 200);
 });
+
+it('gives each of several hundred machines an address that CLUSTER MEET accepts', () => {
+  const servers = new MemoryServers(600, { directives: { 'cluster-enabled': 'yes' } });
+  const addresses = servers.nodes.map(({ address }) => address);
+  expect(new Set(addresses).size).toBe(600);
+  servers.nodes[0].start();
+  servers.advance(100);
+  for (const i of [254, 255, 256, 511]) {
+    expect(servers.call(0, 'CLUSTER', 'MEET', addresses[i], '6379')).toBe('OK');
+  }
+});
