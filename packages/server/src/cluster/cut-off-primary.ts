@@ -151,8 +151,9 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     const { topology, durable } = this.#parts.cluster;
     const turn = REDIS_PY.test(session.libraryName) ? this.#turn++ : 0;
     const doubted = new Map<NodeIndex, NodeIndex>();
-    for (const primary of doubtedPrimaries(topology, durable?.machine.liveRecords ?? [])) {
-      const shard = [primary, ...topology.replicasOf(primary)];
+    const records = durable?.machine.liveRecords ?? [];
+    for (const [primary, replicas] of doubtedPrimaries(topology, records)) {
+      const shard = [primary, ...replicas];
       doubted.set(primary, shard[turn % shard.length]);
     }
     const rival = this.#rival;
