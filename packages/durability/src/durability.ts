@@ -71,6 +71,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   /** When the keepers last elected this replica. It keeps that term while it is promoted. */
   #electedMs: Millis = Number.NEGATIVE_INFINITY;
   #persisted: ReadonlyMap<string, Register>;
+  /** The registers, if their only unsaved changes are news of other shards. Those are saved together, at the next tick. */
+  #mayWait: ReadonlyMap<string, Register> | null = null;
 
   constructor({ facts, electionFacts = NO_ELECTIONS, options, saved, nowMs }: DurabilityParts) {
     this.#context = {
@@ -127,7 +129,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   }
 
   #receive(from: string, message: DurabilityMessage): void {
+    const mayWait = this.#isSaveSettled && this.#isNewsOfOthers(message);
     this.#keeper.receive(from, message);
+    this.#mayWait = mayWait ? this.registers : null;
     this.#election.receive(from, message);
     if (message.kind !== 'answer' || message.chosen.shard !== this.record?.shard) return;
     this.#election.onAnswer(message);
@@ -135,8 +139,21 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#leader?.onAnswer(from, message);
   }
 
+  /** No answer waits for the save of such a message, and a crash before it is like the loss of the message. */
+  #isNewsOfOthers({ kind, chosen }: DurabilityMessage): boolean {
+    const { facts } = this.#context;
+    if (kind !== 'tell' || chosen.lineage === this.record?.lineage) return false;
+    return !facts.isOfShard(chosen.leader) && !chosen.slots.intersects(facts.slots());
+  }
+
+  /** No change needs a save before the next tick. */
+  get #isSaveSettled(): boolean {
+    return this.#persisted === this.registers || this.#mayWait === this.registers;
+  }
+
   #tick(): void {
     const { facts, options, nowMs } = this.#context;
+    this.#mayWait = null;
     // After a pause of this process, acknowledgements may still be waiting to be read.
     const elapsedMs = Math.min(nowMs - this.#tickedMs, options.memberTimeoutMs / 2);
     this.#tickedMs = nowMs;
@@ -194,7 +211,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     // A shard that is down holds nothing back, so a slow script has to end first: it may still publish what it has written.
     this.isDown = this.holdsReplies && isStuck && (wasDown || !context.facts.isStreamHeld());
     if (this.isDown && !wasDown) context.push({ kind: 'abandon' });
-    if (this.#persisted === this.registers) return;
+    if (this.#isSaveSettled) return;
     this.#persisted = this.registers;
     context.push({ kind: 'persist' });
   }
@@ -467,6 +484,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   /** Whether a deadline may be near. */
   get needsTicks(): boolean {
     const leader = this.#leader;
+    if (this.#persisted !== this.registers) return true;
     if (this.#election.isUnderWay || this.#resignation?.isUnderWay) return true;
     if (leader === null) return this.#campaign !== null;
     if (!leader.moves.isIdle) return true;

@@ -28,7 +28,16 @@ const IS_OFFSET = /^\d{1,16}$/;
 /** Room for every second slot in the record and in its move, and for hundreds of members. */
 const RECORD_LENGTH_MAX = 128 * 1024;
 
+/** A record is sent to every node, and is part of every save. */
+const TEXTS = new WeakMap<ShardRecord, string>();
+
 function formatRecord(record: ShardRecord): string {
+  const text = TEXTS.get(record) ?? textOf(record);
+  TEXTS.set(record, text);
+  return text;
+}
+
+function textOf(record: ShardRecord): string {
   const { shard, generation, term, version, leader, phase, keepers, formerKeepers } = record;
   const slots = formatSlots(record.slots);
   const members = record.members.map(({ node, dataId }) => `${node}/${dataId}`);

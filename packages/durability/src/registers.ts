@@ -5,6 +5,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Register } from './contract.ts';
 import { isNewer, type ShardRecord } from './record.ts';
+import { SlotUnion } from './slot-union.ts';
 
 export class Registers {
   /** By shard. Replaced at each change, so a reference is a snapshot. */
@@ -14,6 +15,8 @@ export class Registers {
   /** The chosen records of the shards in which the mode is in force, the highest rank first. */
   live: readonly ShardRecord[] = [];
   #saving: ReadonlyMap<string, Register>;
+  /** The chosen records of {@link all}. Each message is compared with them. */
+  #records: readonly ShardRecord[] = [];
   /** By shard: see {@link slotsOf}. */
   #ownSlots = new Map<string, SlotSet>();
 
@@ -30,10 +33,6 @@ export class Registers {
 
   get slotEpochMax(): number {
     return Math.max(0, ...this.#records.map(({ slotEpoch }) => slotEpoch));
-  }
-
-  get #records(): ShardRecord[] {
-    return [...this.all.values()].map(({ chosen }) => chosen);
   }
 
   ofLineage(lineage: string): ShardRecord | undefined {
@@ -103,26 +102,33 @@ export class Registers {
   #findLive(): void {
     const newest = new Map<string, ShardRecord>();
     const kept = new Map(this.all);
-    for (const record of this.#records.sort(byGeneration)) {
+    for (const record of chosenOf(this.all).sort(byGeneration)) {
       if (newest.has(record.lineage)) kept.delete(record.shard);
       else newest.set(record.lineage, record);
     }
     const ranked = [...newest.values()].sort(byRank);
     const live: ShardRecord[] = [];
-    let covered = SlotSet.EMPTY;
+    const [covered, seen] = [new SlotUnion(), new SlotUnion()];
     this.#ownSlots = new Map();
     for (const [i, record] of ranked.entries()) {
-      if (record.phase === 'starting' && hasRival(record, ranked.slice(0, i))) continue;
-      const slots = record.slots.difference(covered);
-      covered = covered.union(record.slots);
+      const overlaps = seen.intersects(record.slots);
+      seen.add(record.slots);
+      if (overlaps && record.phase === 'starting' && hasRival(record, ranked.slice(0, i))) continue;
+      const slots = overlaps ? record.slots.difference(covered.toSet()) : record.slots;
+      covered.add(record.slots);
       const isOutranked = slots.count === 0 && record.slots.count > 0 && record.move === null;
       if (record.phase === 'off' || isOutranked) continue;
       live.push(record);
       this.#ownSlots.set(record.shard, slots);
     }
     this.all = kept;
+    this.#records = chosenOf(kept);
     this.live = live;
   }
+}
+
+function chosenOf(registers: ReadonlyMap<string, Register>): ShardRecord[] {
+  return [...registers.values()].map(({ chosen }) => chosen);
 }
 
 /** Two primaries that did not know of each other have started the mode for a slot. With a greater slot epoch, the slot has moved instead. */

@@ -4,6 +4,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Context } from './context.ts';
 import type { Leader } from './leader.ts';
 import type { Move, ShardRecord } from './record.ts';
+import { SlotUnion } from './slot-union.ts';
 
 /** One for as long as a node is a primary of one shard. */
 export class SlotGuard {
@@ -60,10 +61,9 @@ export class SlotGuard {
   /** Once slots have moved, this node may know that its shard has given some away before it knows their new record. */
   #foreignSlots(record: ShardRecord): SlotSet {
     const { registers } = this.#context;
-    const others =
-      record.slotEpoch > 0
-        ? SlotSet.ALL
-        : registers.live.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
-    return others.difference(registers.slotsOf(record));
+    if (record.slotEpoch > 0) return SlotSet.ALL.difference(registers.slotsOf(record));
+    const recorded = new SlotUnion();
+    for (const { slots } of registers.live) recorded.add(slots);
+    return recorded.toSet().difference(registers.slotsOf(record));
   }
 }

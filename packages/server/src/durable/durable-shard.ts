@@ -72,6 +72,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   readonly #protocol: ReplicaProtocol;
   readonly #emptyShard: EmptyShard;
   readonly #effects: DurabilityEffect[] = [];
+  /** This node has saved records or has looked at its links, so a link that it has not seen yet is a new one. */
+  #tellsNewLinks: boolean;
   #standsAside = false;
   #isSettling = false;
   #isDue = false;
@@ -86,6 +88,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
       );
     }
     this.#parts = parts;
+    this.#tellsNewLinks = state.registers.length > 0;
     this.#identity = new DataIdentity(parts, state.kept);
     this.disk = new DiskHealth(parts);
     this.#facts = new ShardFacts(parts, this.#identity, this.disk);
@@ -216,7 +219,9 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   #look(): void {
     const linked = this.#facts.look(this.machine.liveRecords);
-    for (const node of linked) this.#step({ kind: 'linked', node });
+    // Its first records come from a leader that tells all nodes. If each node passed them on, each would get them from all others.
+    if (this.#tellsNewLinks) for (const node of linked) this.#step({ kind: 'linked', node });
+    this.#tellsNewLinks = true;
   }
 
   tick(): void {
