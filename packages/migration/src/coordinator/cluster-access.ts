@@ -2,7 +2,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type CommandArgument, type Reply, ReplyError } from '@slotmesh/resp';
-import { type ClusterView, clusterViewOf, isReached, ownEntryOf } from '../plan/cluster-view.ts';
+import { type ClusterView, isReached, ownEntryOf, parseClusterView } from '../plan/cluster-view.ts';
 import { MigrationError } from './errors.ts';
 import { databasesOf, infoOf, isFailure, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
@@ -71,6 +71,7 @@ export class ClusterAccess {
     const isFirst = this.#announced.size === 0;
     const views = new Map<string, ClusterView>();
     const answers = new Map<string, Answer>();
+    const slotSets = new Map<string, SlotSet>();
     let failure: MigrationError | null = null;
     let next = isFirst ? this.seeds : this.#unasked(views, answers);
     for (let isSeed = isFirst; next.length > 0; isSeed = false) {
@@ -78,7 +79,7 @@ export class ClusterAccess {
       for (const [i, reply] of replies.entries()) {
         const address = next[i];
         failure ??= errorOf(reply, addressText(address), NODES);
-        const view = isFailure(reply) ? null : clusterViewOf(textOf(reply));
+        const view = isFailure(reply) ? null : parseClusterView(textOf(reply), slotSets);
         answers.set(addressText(address), { address, view, reply });
         if (view !== null && isSeed) this.#remember(view);
       }
@@ -237,7 +238,7 @@ export class ClusterAccess {
     const counts = new Map(list.map((slot) => [slot, 0]));
     const filled = new Map<number, number[]>();
     this.#filled.set(node, filled);
-    const databases = list.length === 0 ? [] : yield* this.#usedDatabases(node);
+    const databases = list.length === 0 ? [] : yield* this.usedDatabases(node);
     for (const database of databases) {
       for (let i = 0; i < list.length; i += COUNTS_AT_ONCE) {
         const batch = list.slice(i, i + COUNTS_AT_ONCE);
@@ -259,7 +260,7 @@ export class ClusterAccess {
   }
 
   /** Database 0, and the others that have keys. */
-  *#usedDatabases(node: string): ClusterTask<number[]> {
+  *usedDatabases(node: string): ClusterTask<number[]> {
     // A node that is loading answers INFO with a part of its keys, but refuses the count.
     const commands = [select(0), ['CLUSTER', 'COUNTKEYSINSLOT', '0'], KEYSPACE];
     const replies = yield* this.exchange([{ node, commands }]);

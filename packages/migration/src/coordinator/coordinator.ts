@@ -5,7 +5,7 @@ import type { FixOptions } from '../plan/fix.ts';
 import type { SlotMetric } from '../plan/slot-load.ts';
 import type { CoordinatorOptions } from './limits.ts';
 import { moveAll } from './moves.ts';
-import { repairCluster, viewsWithAllKeys } from './repair.ts';
+import { repairCluster, viewsWithEveryCount } from './repair.ts';
 import { type MigrationResult, Run } from './run.ts';
 import { readSlotLoads } from './slot-loads.ts';
 import type { SlotMove } from './slot-mover.ts';
@@ -35,7 +35,7 @@ export class MigrationCoordinator {
   *readViews(): ClusterTask<ClusterView[]> {
     const { cluster } = this.#run;
     yield* cluster.look();
-    return yield* viewsWithAllKeys(cluster);
+    return yield* viewsWithEveryCount(cluster);
   }
 
   /**

@@ -8,6 +8,7 @@ import { briefly } from '../plan/wording.ts';
 import { slotsInFlight } from './atomic-dialects.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
+import { mayHaveForeignKeys } from './foreign-keys.ts';
 import { copyLibraries } from './libraries.ts';
 import { errorOf } from './reply-errors.ts';
 import { type MigrationParts, retry } from './retry.ts';
@@ -21,14 +22,18 @@ export function openSlotsOf(views: Iterable<ClusterView>): SlotSet {
 }
 
 /**
- * The views of all primaries, with their keys in all questionable slots, and in those of `slots` that they do not have.
+ * The views of all primaries, with their keys in all questionable slots, and in those of `slots` that they do not have. A primary
+ * that has keys only in its own slots may lack the counts of the latter.
  * Needs a recent look at the cluster.
  */
 function* viewsWithKeys(cluster: ClusterAccess, slots: SlotSet): ClusterTask<ClusterView[]> {
   const views: ClusterView[] = [];
   const questionable = slotsToCount([...cluster.views.values()]);
   for (const [id, view] of cluster.views) {
-    const counted = slots.difference(cluster.slotsOf(id)).union(questionable);
+    const own = cluster.slotsOf(id);
+    const others = slots.difference(own).difference(questionable);
+    const isClean = others.count > own.count && !(yield* mayHaveForeignKeys(cluster, id));
+    const counted = isClean ? questionable : others.union(questionable);
     views.push({ ...view, keys: yield* cluster.countKeys(id, counted) });
   }
   return views;
@@ -37,6 +42,17 @@ function* viewsWithKeys(cluster: ClusterAccess, slots: SlotSet): ClusterTask<Clu
 /** The same for all slots. The target of an atomic migration counts the keys that are arriving, but they are not strays. */
 export function* viewsWithAllKeys(cluster: ClusterAccess): ClusterTask<ClusterView[]> {
   return yield* viewsWithKeys(cluster, SlotSet.ALL.difference(yield* slotsInFlight(cluster)));
+}
+
+/** As {@link viewsWithAllKeys}, with a 0 for each slot of another node that needed no count. */
+export function* viewsWithEveryCount(cluster: ClusterAccess): ClusterTask<ClusterView[]> {
+  const slots = SlotSet.ALL.difference(yield* slotsInFlight(cluster));
+  return (yield* viewsWithKeys(cluster, slots)).map((view) => {
+    const zeros = [...slots.difference(cluster.slotsOf(view.self))].map(
+      (slot) => [slot, 0] as const,
+    );
+    return { ...view, keys: new Map([...zeros, ...(view.keys ?? [])]) };
+  });
 }
 
 /**

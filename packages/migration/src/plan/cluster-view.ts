@@ -46,6 +46,11 @@ export interface ClusterView {
  * @throws PlanError `NODES_SYNTAX` if the text is anything else
  */
 export function clusterViewOf(text: string): ClusterView {
+  return parseClusterView(text, new Map());
+}
+
+/** The same for one of many replies. They share the sets in `slotSets`, by their text: each set takes 2 KiB, and all nodes list it. */
+export function parseClusterView(text: string, slotSets: Map<string, SlotSet>): ClusterView {
   const nodes: KnownNode[] = [];
   const migrating = new Map<number, string>();
   const importing = new Map<number, string>();
@@ -54,7 +59,7 @@ export function clusterViewOf(text: string): ClusterView {
     if (line.trim() === '') continue;
     const fields = line.trim().split(' ');
     const open = fields.slice(FIXED_FIELDS).filter((field) => field.startsWith('['));
-    const node = readNode(line, fields);
+    const node = readNode(line, fields, slotSets);
     nodes.push(node);
     if (!node.flags.includes('myself')) continue;
     self = node.id;
@@ -68,6 +73,15 @@ export function clusterViewOf(text: string): ClusterView {
     throw new PlanError('NODES_SYNTAX', "no line has the flag 'myself'");
   }
   return { self, nodes, migrating, importing };
+}
+
+const ENTRIES = new WeakMap<readonly KnownNode[], ReadonlyMap<string, KnownNode>>();
+
+/** The entry of a node in a view. The tools ask this for every pair of nodes, so each table gets an index. */
+export function entryIn({ nodes }: ClusterView, id: string): KnownNode | undefined {
+  const entries = ENTRIES.get(nodes) ?? new Map(nodes.map((entry) => [entry.id, entry]));
+  ENTRIES.set(nodes, entries);
+  return entries.get(id);
 }
 
 /** What a node says about itself. */
@@ -93,7 +107,11 @@ const FIXED_FIELDS = 8;
 /** `host:port@busPort,hostname`. Redis 3 has no bus port, and names are newer still. An IPv6 address has colons. */
 const ADDRESS = /^([^,]*):(\d+)(?:@(\d+))?(?:,([^,]*).*)?$/;
 
-function readNode(line: string, fields: readonly string[]): KnownNode {
+function readNode(
+  line: string,
+  fields: readonly string[],
+  slotSets: Map<string, SlotSet>,
+): KnownNode {
   const [id, address, flagList, primary, , , epoch, link] = fields;
   const match = ADDRESS.exec(address ?? '');
   if (fields.length < FIXED_FIELDS || match === null || !/^\d+$/.test(epoch)) {
@@ -111,14 +129,16 @@ function readNode(line: string, fields: readonly string[]): KnownNode {
     role: flags.includes('slave') || flags.includes('replica') ? 'replica' : 'primary',
     primary: primary === '-' ? null : primary,
     configEpoch: Number(epoch),
-    slots: readSlots(line, slots.join(' ')),
+    slots: readSlots(line, slots.join(' '), slotSets),
     ...(link === 'disconnected' && { isDisconnected: true }),
   };
 }
 
-function readSlots(line: string, text: string): SlotSet {
+function readSlots(line: string, text: string, slotSets: Map<string, SlotSet>): SlotSet {
   try {
-    return SlotSet.parse(text);
+    const slots = slotSets.get(text) ?? SlotSet.parse(text);
+    slotSets.set(text, slots);
+    return slots;
   } catch (error) {
     if (error instanceof SlotRangeError) throw syntaxError(line);
     throw error;

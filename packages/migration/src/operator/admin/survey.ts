@@ -9,7 +9,13 @@ import { openSlotsOf } from '../../coordinator/repair.ts';
 import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../../coordinator/replies.ts';
 import { errorOf } from '../../coordinator/reply-errors.ts';
 import type { ClusterReply, ClusterTask, NodeAddress } from '../../coordinator/task.ts';
-import { type ClusterView, clusterViewOf, isReached, ownEntryOf } from '../../plan/cluster-view.ts';
+import {
+  type ClusterView,
+  clusterViewOf,
+  entryIn,
+  isReached,
+  ownEntryOf,
+} from '../../plan/cluster-view.ts';
 import { slotsToCount } from '../../plan/fix.ts';
 import { briefly } from '../../plan/wording.ts';
 import { AdminError } from './errors.ts';
@@ -63,6 +69,17 @@ export function replicasOf<T extends SurveyedNode>(nodes: readonly T[], { id }: 
   return nodes.filter(({ primary }) => primary === id);
 }
 
+/** The items with each key, in their order. */
+export function groupBy<T, Key>(items: readonly T[], keyOf: (item: T) => Key): Map<Key, T[]> {
+  const groups = new Map<Key, T[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
 /** The primaries that have slots. */
 export function ownersOf<T extends SurveyedNode>(nodes: readonly T[]): T[] {
   return nodes.filter(({ primary, slots }) => primary === null && slots.count > 0);
@@ -70,12 +87,13 @@ export function ownersOf<T extends SurveyedNode>(nodes: readonly T[]): T[] {
 
 /** Whether `observer` has finished its handshake with `node`. */
 export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boolean {
-  return observer.report.view.nodes.some(({ id }) => id === node.id);
+  return entryIn(observer.report.view, node.id) !== undefined;
 }
 
 /** Whether `observer` is in contact with `node` on the bus. */
 export function isReachedBy(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boolean {
-  return observer.report.view.nodes.some((entry) => entry.id === node.id && isReached(entry));
+  const entry = entryIn(observer.report.view, node.id);
+  return entry !== undefined && isReached(entry);
 }
 
 /** Whether the node is in the mode in which commands cross slots, and no slot moves. */
@@ -130,10 +148,13 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
     else if (error.isPassing) silences.set(view.self, 'it does not answer INFO');
     else throw error;
   }
-  const entries = views.flatMap(({ nodes }) => nodes);
+  const entries = groupBy(
+    views.flatMap(({ nodes }) => nodes),
+    ({ id }) => id,
+  );
   const claimed = views.reduce((all, view) => all.union(ownEntryOf(view).slots), SlotSet.EMPTY);
   const nodes = [...reports.keys(), ...silences.keys()].flatMap((id): SurveyedNode[] => {
-    const known = entries.filter((entry) => entry.id === id);
+    const known = entries.get(id) ?? [];
     const own = known.find(({ flags }) => flags.includes('myself'));
     const entry = own ?? known[0];
     if (entry === undefined) return [];

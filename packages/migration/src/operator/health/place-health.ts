@@ -2,7 +2,7 @@
 
 import { sharesMachine } from '@slotmesh/crc16-slots/internal';
 import { isInSync, PRIMARIES_FOR_FAILOVER } from '../admin/agreement.ts';
-import { isDurable, recordOf } from '../admin/durable-state.ts';
+import { isDurable, type KnownRecord, recordOf } from '../admin/durable-state.ts';
 import { placeOf } from '../admin/places.ts';
 import {
   isLive,
@@ -22,6 +22,13 @@ const ZONES_MIN = 3;
 interface Risk {
   readonly reason: string;
   readonly advice: string;
+}
+
+/** A primary with slots, and the nodes that have its data. */
+interface Shard {
+  readonly primary: LiveNode;
+  readonly record: KnownRecord | null;
+  readonly copies: readonly LiveNode[];
 }
 
 /** Nothing for a cluster on one host, which is meant for tests, and for one whose primaries have findings already. */
@@ -46,8 +53,9 @@ export function placeFindings(nodes: readonly SurveyedNode[], withMachines: bool
   const zones = places('zone', (node) => placeOf(node).zone, ZONES_MIN).filter(({ lost }) =>
     lost.some(({ host }) => host !== lost[0].host),
   );
+  const shards = ownersOf(live).map((primary) => shardOf(primary, live));
   return [...hosts, ...machines, ...zones].flatMap(({ title, lost }): Finding[] => {
-    const risk = riskOf(lost, live);
+    const risk = riskOf(lost, live, shards);
     if (risk === null) return [];
     const message = `The loss of ${title} would take ${risk.reason}.`;
     const ids = lost.map(({ id }) => id);
@@ -63,11 +71,24 @@ export function placeFindings(nodes: readonly SurveyedNode[], withMachines: bool
   });
 }
 
-function riskOf(lost: readonly LiveNode[], live: readonly LiveNode[]): Risk | null {
+function shardOf(primary: LiveNode, live: readonly LiveNode[]): Shard {
+  const record = recordOf(primary);
+  const copies = [primary, ...replicasOf(live, primary).filter(isInSync)].filter(
+    ({ id }) => record === null || record.members.includes(id),
+  );
+  return { primary, record, copies };
+}
+
+function riskOf(
+  lost: readonly LiveNode[],
+  live: readonly LiveNode[],
+  shards: readonly Shard[],
+): Risk | null {
   const owners = ownersOf(live);
-  const left = live.filter((node) => !lost.includes(node));
-  for (const primary of owners) {
-    const risk = shardRisk(primary, live, left);
+  const lostNodes = new Set(lost);
+  const left = live.filter((node) => !lostNodes.has(node));
+  for (const shard of shards) {
+    const risk = shardRisk(shard, lostNodes, left);
     if (risk !== null) return risk;
   }
   const gone = ownersOf(lost);
@@ -88,15 +109,12 @@ function riskOf(lost: readonly LiveNode[], live: readonly LiveNode[]): Risk | nu
 }
 
 function shardRisk(
-  primary: LiveNode,
-  live: readonly LiveNode[],
+  { primary, record, copies }: Shard,
+  lost: ReadonlySet<LiveNode>,
   left: readonly LiveNode[],
 ): Risk | null {
-  const record = recordOf(primary);
-  const copies = [primary, ...replicasOf(live, primary).filter(isInSync)].filter(
-    ({ id }) => record === null || record.members.includes(id),
-  );
-  const survivors = copies.filter((node) => left.includes(node));
+  const survivors = copies.filter((node) => !lost.has(node));
+  if (survivors.length === copies.length && survivors.includes(primary)) return null;
   const down = `the shard of ${primary.name} down`;
   const advice = about(ADVICE.spreadReplicas, primary.name);
   const mayLead = (node: LiveNode): boolean =>

@@ -1,9 +1,10 @@
 // The shards of a surveyed cluster, which of them are down, and why.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { entryIn } from '../../plan/cluster-view.ts';
 import { isDurable, recordOf } from '../admin/durable-state.ts';
 import { listOf } from '../admin/node-names.ts';
-import { isLive, knows, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
+import { groupBy, isLive, ownersOf, type SurveyedNode } from '../admin/survey.ts';
 
 export interface SurveyedShard {
   readonly primary: SurveyedNode;
@@ -15,7 +16,8 @@ export interface SurveyedShard {
 
 /** A shard with durable writes counts also while gossip gives it no slots, because its record may. */
 export function shardsOf(nodes: readonly SurveyedNode[]): SurveyedShard[] {
-  const familyOf = (primary: SurveyedNode) => [primary, ...replicasOf(nodes, primary)];
+  const replicas = groupBy(nodes, ({ primary }) => primary);
+  const familyOf = (primary: SurveyedNode) => [primary, ...(replicas.get(primary.id) ?? [])];
   const families = ownersOf(nodes).map(familyOf);
   for (const primary of nodes.filter((node) => node.primary === null && node.slots.count === 0)) {
     const family = familyOf(primary);
@@ -79,10 +81,8 @@ export function isCountedAsFailed(
   all: readonly SurveyedNode[],
   flags: readonly string[] = ['fail', 'fail?', 'noaddr'],
 ): boolean {
-  const observers = all.filter(isLive).filter((one) => one !== node && knows(one, node));
-  const entries = observers.flatMap(({ report }) =>
-    report.view.nodes.filter(({ id }) => id === node.id),
-  );
+  const observers = all.filter(isLive).filter((one) => one !== node);
+  const entries = observers.flatMap(({ report }) => entryIn(report.view, node.id) ?? []);
   return entries.length > 0 && entries.every((one) => one.flags.some((f) => flags.includes(f)));
 }
 
