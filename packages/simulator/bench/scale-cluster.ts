@@ -274,7 +274,10 @@ function order(node: SimNode, ...words: string[]): () => boolean {
 function agreement(world: ClusterWorld): () => boolean {
   const { nodes } = world;
   const isReady = ({ topology }: SimNode): boolean =>
-    topology.clusterState === 'ok' && topology.size === nodes.length;
+    topology.clusterState === 'ok' &&
+    topology.size === nodes.length &&
+    topology.currentEpoch === nodes[0].topology.currentEpoch &&
+    ![...topology.nodes()].some((node) => topology.isFail(node) || topology.isPfail(node));
   // Most looks find somebody who is not there yet: whoever it was last is asked first.
   let suspect = 0;
   return () => {

@@ -49,6 +49,7 @@ import { Features, MODULE_ID } from './features.ts';
 import { openBus } from './node-bus.ts';
 import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
+import { SavePace } from './save-pace.ts';
 import type { TableFile } from './table-file.ts';
 
 /** A PING that is not answered after this time is an event, so that the time at which the answer is missed is precise. */
@@ -112,14 +113,13 @@ export class ClusterNode implements ClusterPort, Stage {
   #earlyRoles: RoleEffect[] | null = [];
   #isClosed = false;
   #hasFailedToSave = false;
-  /** The primary's stream has had a SETSLOT since the last beat. */
-  #followsReshard = false;
-  #isSaveDeferred = false;
+  readonly #pace: SavePace;
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts;
     this.runId = parts.runId;
     const { host, config, log, clocks, turn, topology, random, facts, instruments } = parts;
+    this.#pace = new SavePace(topology);
     this.#saveFailures = new RepeatFilter(host.time);
     this.events = new EventFeed(parts.runId, host.time);
     this.features = new Features(topology, parts.guard);
@@ -245,8 +245,8 @@ export class ClusterNode implements ClusterPort, Stage {
   }
 
   #onBeat(): void {
-    this.#followsReshard = false;
-    if (this.#isSaveDeferred) this.save();
+    this.#pace.followsReshard = false;
+    if (this.#pace.isDeferred) this.#saveSoon();
     this.#parts.file.watch(Math.max(this.core.options.nodeTimeoutMs, SAVE_TIMEOUT_MS_MIN));
     if (this.#awaitsAnswer()) this.#parts.heartbeat.noteEvent();
     // Before the tick, which ends a stall of this process.
@@ -285,21 +285,17 @@ export class ClusterNode implements ClusterPort, Stage {
 
   /** Has nodes.conf saved. Returns the position that stands for the present state, or null while saving fails. */
   save(): number | null {
-    const { file, heartbeat } = this.#parts;
+    const { file, heartbeat, clocks } = this.#parts;
     heartbeat.noteEvent();
-    this.#isSaveDeferred = false;
+    this.#pace.noteSave(clocks.clusterNow());
     const position = file.save();
     return file.failure === null ? position : null;
   }
 
-  /**
-   * For a change that no message waits for. A reshard changes a replica's table hundreds of times a second, so the replica saves at the
-   * next beat, or when a reply needs it. To other nodes and after a crash, that is the same as a slow disk.
-   */
+  /** For a change that no message waits for. */
   #saveSoon(): number | null {
-    const { topology } = this;
-    if (!this.#followsReshard || !topology.isReplica(topology.self)) return this.save();
-    this.#isSaveDeferred = true;
+    if (!this.#pace.defers(this.#parts.clocks.clusterNow())) return this.save();
+    this.#pace.isDeferred = true;
     this.#parts.heartbeat.noteEvent();
     return null;
   }
@@ -355,7 +351,7 @@ export class ClusterNode implements ClusterPort, Stage {
   /** Whether nodes.conf has the present state. */
   get saveState(): SaveState {
     if (this.isPending) this.settle();
-    if (this.#isSaveDeferred) this.save();
+    if (this.#pace.isDeferred) this.save();
     const { failure, position, savedPosition } = this.#parts.file;
     if (failure !== null) return 'failing';
     return position === savedPosition ? 'saved' : 'pending';
@@ -448,7 +444,7 @@ export class ClusterNode implements ClusterPort, Stage {
 
   /** Carries a command of an operator out at once. Its reply waits for the save: see {@link holdUnsaved}. */
   execute(command: OperatorCommand): OperatorOutcome {
-    if (command.kind === 'setSlot' && command.mode === 'follow') this.#followsReshard = true;
+    if (command.kind === 'setSlot' && command.mode === 'follow') this.#pace.followsReshard = true;
     const carryOut = (order: OperatorCommand): OperatorOutcome =>
       this.core.execute(this.#parts.clocks.clusterNow(), order, this.#outbox);
     const outcome = this.features.execute(command, carryOut);
