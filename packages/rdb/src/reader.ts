@@ -91,6 +91,8 @@ export class RdbReader {
   #summedBytes = 0;
   /** Whether the scanner has started with the current item. */
   #isBegun = false;
+  /** The offset behind the item that was decoded last. */
+  #itemEnd = 0;
   #version = 0;
   #database = 0;
   #expireAtMs: RdbTime = NO_EXPIRY;
@@ -124,6 +126,11 @@ export class RdbReader {
   /** Number of bytes that belong to the events so far. At the end, the length of the file. */
   get consumedBytes(): number {
     return this.#input.base + this.#input.at;
+  }
+
+  /** The offset behind the entry that the visitor is completing, or that the last event was. @internal */
+  get entryEnd(): number {
+    return Math.max(this.#itemEnd, this.consumedBytes);
   }
 
   /**
@@ -339,6 +346,7 @@ export class RdbReader {
     const { bytes, at } = input;
     const end = this.#scanner.at;
     if (this.#isAtEnd) return this.#end(bytes, at, end);
+    this.#itemEnd = input.base + end;
     this.#cursor.open(bytes, at, end, input.base);
     let event: RdbEvent | null = null;
     if (this.#parts !== null) this.#part();

@@ -7,6 +7,7 @@ import { RdbEncoder } from './encoding/encoder.ts';
 import { RdbUsageError } from './errors.ts';
 import {
   DEFAULT_VERSION,
+  ModulePart,
   NO_EXPIRY,
   Opcode,
   Type,
@@ -26,6 +27,8 @@ const FIRST_BYTES = 64 * 1024;
 const KEPT_BYTES = 1024 * 1024;
 /** Opcode and time of an expiry, and the type. */
 const ENTRY_HEAD_BYTES = 10;
+/** REDISMODULE_AUX_BEFORE_RDB */
+const BEFORE_KEYS = 1;
 const NO_CHECKSUM = new Uint8Array(8);
 
 /** How to write a file. */
@@ -136,6 +139,16 @@ export class RdbWriter {
   beginAux(name: string): RdbEncoder {
     this.#part(Opcode.aux, (encoder) => encoder.string(asciiBytes(name)));
     return this.#encoder;
+  }
+
+  /** Writes data of a module that precede the keys. `parts` includes their end mark. @internal */
+  moduleAux(id: bigint, parts: Uint8Array): void {
+    this.#part(Opcode.moduleAux, (encoder) => {
+      encoder.uint64(id);
+      encoder.length(ModulePart.uint);
+      encoder.length(BEFORE_KEYS);
+      encoder.raw(parts);
+    });
   }
 
   /** The following entries belong to this database. */

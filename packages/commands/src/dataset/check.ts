@@ -10,6 +10,7 @@ import type { DataTypes } from '../data/registry/data-type.ts';
 import { lackOf } from '../data/registry/module-format.ts';
 import { keyRefusal, refuseModuleData } from './errors.ts';
 import { DATASET_LIMITS } from './limits.ts';
+import { isImportMark } from './unfinished-import.ts';
 
 /**
  * Finds damage, unknown versions and types, data of modules that it has no type for, and databases that the server does not have. Duplicates, functions that
@@ -55,7 +56,7 @@ export class DatasetCheck {
   resume(): void {
     const reader = this.#reader;
     for (let event = reader.next(); event !== null; event = reader.next()) {
-      if (event.kind === 'moduleAux') refuseModuleData(event);
+      if (event.kind === 'moduleAux' && !isImportMark(event)) refuseModuleData(event);
       if (event.kind !== 'entry') continue;
       const type = event.value.type === 'module' ? this.#types.named(event.value.name) : undefined;
       if (type === undefined) {

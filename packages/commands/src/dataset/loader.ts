@@ -24,6 +24,7 @@ import { SCRIPT_AUX } from './data-format.ts';
 import { DatasetError, keyRefusal, refuseModuleData } from './errors.ts';
 import { importOfField, type NamedSlots } from './import-fields.ts';
 import { DATASET_LIMITS } from './limits.ts';
+import { isImportMark } from './unfinished-import.ts';
 
 /** How to load an RDB file. */
 export interface DatasetLoaderOptions {
@@ -278,7 +279,7 @@ export class DatasetLoader {
         this.#pauseBehindCode();
         return;
       case 'moduleAux':
-        refuseModuleData(event);
+        if (!(isImportMark(event) && this.#options.bySlot)) refuseModuleData(event);
         return;
       case 'header':
       case 'database':

@@ -14,11 +14,12 @@ import {
   Slicer,
   STRING_BYTES_MAX,
 } from '../data/registry/slices.ts';
-import { IMPORT_RECORD_FIELD } from '../services/import-state.ts';
+import { IMPORT_RECORD_FIELD, isUnfinished } from '../services/import-state.ts';
 import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
 import { BYTES_PER_ENTRY, countKeys, DatasetWalk, entrySize } from './dataset-walk.ts';
 import { importField, type NamedSlots } from './import-fields.ts';
 import type { EntryBytes, KeptEntry } from './kept-entries.ts';
+import { writeImportMark } from './unfinished-import.ts';
 
 /** What an RDB file contains beside the keys, and how it is written. */
 export interface DatasetWriterOptions {
@@ -108,6 +109,7 @@ export class DatasetWriter {
     this.#format = format;
     for (const [name, value] of aux) this.#writer.aux(name, value);
     if (options.importRecord) this.#writer.aux(IMPORT_RECORD_FIELD, options.importRecord);
+    if (isUnfinished(options.importRecord ?? '')) writeImportMark(this.#writer);
     for (const [name, value] of slotImports.map(importField))
       this.#writer.aux(name, latin1Bytes(value));
     this.#slices = this.#codeSlices([...scripts], [...functions]);

@@ -240,6 +240,7 @@ export class FileReplay implements Replay {
 
 /** Whether the server that wrote the command would have executed it. */
 function losesWrite(name: string, error: string): boolean {
+  if (name === 'cluster|import') return true;
   if (name === 'function|load' || name === 'function|restore') return !/already exists/.test(error);
   return [DATABASE_FULL, COMMAND_FAILED].includes(error) || NOT_UNDERSTOOD.test(error);
 }

@@ -22,6 +22,8 @@ export class ImportState {
   record: ImportRecord | null = null;
   /** The data are incomplete: clients get no key, and no key expires or is evicted. */
   isActive = false;
+  /** Imports that have finished or were aborted, also in the files that were loaded. */
+  endedCount = 0;
   /** By the number of their part. They are in the memory of the primary only. */
   readonly transfers: Map<number, ImportTransfer> = new Map();
   readonly #activeChanged: () => void;
@@ -35,6 +37,7 @@ export class ImportState {
     this.text = text;
     this.record = text === '' ? null : parseImportRecord(text);
     this.isActive = text !== '' && this.record?.state !== 'done';
+    if (wasActive && !this.isActive) this.endedCount++;
     if (this.isActive !== wasActive) this.#activeChanged();
   }
 
@@ -56,7 +59,18 @@ export class ImportState {
   }
 }
 
-/** The record as a command for replicas and the append-only file. It is an ECHO, because every other server skips that. */
+/** Whether the text of a record belongs to incomplete data. */
+export function isUnfinished(text: string): boolean {
+  return text !== '' && parseImportRecord(text)?.state !== 'done';
+}
+
+/**
+ * The record as a command for replicas and the append-only file. Older releases and other servers must refuse incomplete data, so those
+ * get a command that they lack. The end of an import is an ECHO, which they skip.
+ */
 export function importRecordNote(text: string): Arguments {
-  return new CommandBuffer().begin('ECHO').word(NOTE_HEAD + text);
+  const command = new CommandBuffer();
+  return isUnfinished(text)
+    ? command.begin('CLUSTER').word('IMPORT').word('RECORD').word(text)
+    : command.begin('ECHO').word(NOTE_HEAD + text);
 }

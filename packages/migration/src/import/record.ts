@@ -36,6 +36,9 @@ export const IMPORT_POSITION = 'IMPORTPOSITION';
 /** The shard cannot take what the source has sent. */
 export const IMPORT_FAILED = 'IMPORTFAILED';
 
+/** A replica announces this name among its extensions if it can follow an import. */
+export const IMPORT_EXTENSION = 'slotmesh-import';
+
 const STATES: readonly unknown[] = ['copying', 'fenced', 'done'];
 
 /** One line of ASCII. */

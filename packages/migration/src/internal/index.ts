@@ -14,6 +14,7 @@ export { databasesOf, keyCountOf } from '../coordinator/replies.ts';
 export { type FileKey, fileKeys } from '../import/file-keys.ts';
 export {
   formatImportRecord,
+  IMPORT_EXTENSION,
   IMPORT_FAILED,
   IMPORT_POSITION,
   type ImportPart,

@@ -7,4 +7,5 @@ export {
   moduleParts,
 } from '../decoding/decode-module.ts';
 export { EXTENSION_MARK, extensionNameOf, KNOWN_EXTENSIONS } from '../decoding/extension-names.ts';
+export { RdbExcerpts } from '../excerpt.ts';
 export { ModulePart } from '../format.ts';

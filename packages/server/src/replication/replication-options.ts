@@ -1,5 +1,6 @@
 // The directives that replication follows, in its terms.
 
+import { IMPORT_EXTENSION } from '@slotmesh/migration/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
 import { replicaPort } from '../security/node-ports.ts';
@@ -29,7 +30,10 @@ export function replicationOptions(
     .map(Number);
   return {
     logBuffers,
-    extensions: config.extensions.served.extensions?.map(({ name }) => name) ?? [],
+    extensions: [
+      ...(config.extensions.served.extensions?.map(({ name }) => name) ?? []),
+      ...(config.isOn('cluster-enabled') ? [IMPORT_EXTENSION] : []),
+    ],
     replicaModules: config.words('slotmesh-replica-modules'),
     backlogBytes: config.number('repl-backlog-size'),
     backlogTtlMs: config.number('repl-backlog-ttl') * 1000,

@@ -55,6 +55,8 @@ export class AppendOnly implements AppendOnlyPort {
   #earlierBytes = 0;
   #baseSizeBytes = 0;
   #failedInLoad = 0;
+  /** Imports that had ended when the base was taken. Other servers can load the files only if no later one has. */
+  #importsInBase = 0;
   #historyDueMs = 0;
   #hasEnded = false;
 
@@ -243,6 +245,10 @@ export class AppendOnly implements AppendOnlyPort {
     return this.isOn && this.feed.appender === null;
   }
 
+  get #endedImports(): number {
+    return this.#parts.processor().dataset.importState.endedCount;
+  }
+
   get #sizeBytes(): number {
     return this.#earlierBytes + (this.feed.appender?.sizeBytes ?? 0);
   }
@@ -252,7 +258,7 @@ export class AppendOnly implements AppendOnlyPort {
     if (this.#isRewriteWanted) return true;
     const { host, log } = this.#parts;
     if (!this.#rules.mayRetry(host.time.monotonicMs(), this.#lacksBase)) return false;
-    if (this.#lacksBase) return true;
+    if (this.#lacksBase || this.#endedImports !== this.#importsInBase) return true;
     const growth = this.#rules.dueGrowth(this.#sizeBytes, this.#baseSizeBytes);
     if (growth !== null) log.notice(`Starting automatic rewriting of AOF on ${growth}% growth`);
     return growth !== null;
@@ -293,7 +299,9 @@ export class AppendOnly implements AppendOnlyPort {
         removeHistory: () => this.#removeHistory(folder),
       });
       this.#readPolicy();
+      const imports = this.#endedImports;
       this.#earlierBytes = yield* this.#rewrite.steps();
+      this.#importsInBase = imports;
       this.#baseSizeBytes = this.#sizeBytes;
       this.#rules.ended(host.time.monotonicMs(), true);
       log.notice('Background AOF rewrite finished successfully');

@@ -3,9 +3,10 @@
 // The changes of one call and the new record are one transaction for replicas and for the append-only file. A call names the place where
 // its bytes belong, and is refused anywhere else. So no command of the source runs twice, or is skipped.
 
-import { SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
+import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import {
   formatImportRecord,
+  IMPORT_EXTENSION,
   type ImportPosition,
   type ImportRecord,
   parseImportRecord,
@@ -47,13 +48,24 @@ const STEPS: ReadonlyMap<string, readonly [count: number, run: (call: Call) => v
   ['ABORT', [3, abort]],
 ] as const);
 
+/** What a primary sends to its replicas and its append-only file. */
+const PROPAGATED_STEPS: typeof STEPS = new Map([
+  ['RECORD', [4, takeRecord]],
+  ['KEYS', [4, takeKeys]],
+] as const);
+
 export const clusterImportCommand: CommandHandler = inCluster((cluster, context, args, reply) => {
-  const [count, run] = STEPS.get(printedOf(args, 2).toUpperCase()) ?? [];
+  const step = printedOf(args, 2).toUpperCase();
+  const { isPrimaryLink } = context.session;
+  const [count, run] = (isPrimaryLink ? PROPAGATED_STEPS : STEPS).get(step) ?? [];
   const slots = cluster.topology.slotsOf(cluster.topology.self);
   try {
     if (run === undefined || count !== args.count) throw new ImportRefusal(SYNTAX_ERROR);
-    const isServing = slots.count > 0 && cluster.serves(slots.first, true);
-    if (!isServing || context.server.availability.isReplica) throw new ImportRefusal(NOT_SERVING);
+    if (!isPrimaryLink) {
+      const isServing = slots.count > 0 && cluster.serves(slots.first, true);
+      if (!isServing || context.server.availability.isReplica) throw new ImportRefusal(NOT_SERVING);
+    }
+    if (run !== finish && run !== abort) requireReplicas(context);
     run({ context, args, reply, slots });
   } catch (error) {
     if (!(error instanceof ImportRefusal)) throw error;
@@ -93,7 +105,8 @@ function snapshot(call: Call): void {
     if (wanted.count === SLOT_COUNT) deleteAll(context);
     else for (const slot of wanted.intersection(slots)) moves.leavingSlots.deleteSlot(slot);
     setPosition(context, part, null);
-    importState.transfers.set(part, new SnapshotImport(context.server, wanted.intersection(slots)));
+    const own = wanted.intersection(slots);
+    importState.transfers.set(part, new SnapshotImport(context.server, own, { propagates: true }));
   }
   const transfer = importState.transfers.get(part);
   if (!(transfer instanceof SnapshotImport) || transfer.receivedBytes !== start) {
@@ -191,6 +204,32 @@ function abort({ context, reply }: Call): void {
     store(context, null);
   }
   reply.simple('OK');
+}
+
+/** `RECORD record` */
+function takeRecord({ context, args, reply }: Call): void {
+  context.server.importState.set(latin1Of(args, 3));
+  context.dirty = true;
+  reply.simple('OK');
+}
+
+/** `KEYS bytes`: a whole RDB file with keys that the primary has stored. */
+function takeKeys({ context, args, reply }: Call): void {
+  const load = new SnapshotImport(context.server, SlotSet.ALL, { propagates: false });
+  try {
+    load.push(args.buffer.subarray(args.starts[3], args.ends[3]));
+    if (!load.isDone) throw failure('the RDB file is incomplete');
+  } finally {
+    load.close();
+  }
+  context.dirty = true;
+  reply.simple('OK');
+}
+
+/** Redis and Valkey would skip the propagated steps. So only a replica that has announced them gets this part of the stream. */
+function requireReplicas({ server }: CommandContext): void {
+  const refusal = server.replication?.admitExtension?.(IMPORT_EXTENSION, true);
+  if (refusal) throw new ImportRefusal(refusal);
 }
 
 function recordOf({ context, args, slots }: Call): ImportRecord {

@@ -1,19 +1,19 @@
 // Hot path (per key of an import); bench in apps/cluster/bench/import.bench.ts. Loads the RDB file of a source into a primary that is running.
-// Replicas and the append-only file get an ordinary command for each key, so they may begin a copy of their own at any time.
+// Replicas and the append-only file get the keys of each chunk as a small RDB file. It stands alone, so they may begin a copy of their own at any time.
 
-import { BufferCell } from '@slotmesh/collections';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
-import { ArenaFullError, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
+import { ArenaFullError, ValueKind } from '@slotmesh/keyspace';
 import { type RdbEntryHead, RdbError, type RdbEvent, RdbReader } from '@slotmesh/rdb';
+import { RdbExcerpts } from '@slotmesh/rdb/internal';
 import { latin1 } from '../../../bytes/bytes.ts';
 import { CommandBuffer } from '../../../bytes/command-buffer.ts';
 import { DATABASE_FULL } from '../../../data/errors.ts';
-import { Rebuilder } from '../../../data/registry/rebuilder.ts';
 import { DatasetError, keyRefusal, refuseModuleData } from '../../../dataset/errors.ts';
 import { DATASET_LIMITS } from '../../../dataset/limits.ts';
 import { FileEntries } from '../../../dataset/loader.ts';
 import type { ServerState } from '../../../engine/server-state.ts';
 import type { ImportTransfer } from '../../../services/import-state.ts';
+import { ANY_DATABASE } from '../../../services/propagation/change-feed.ts';
 import { failure } from './errors.ts';
 
 export class SnapshotImport implements ImportTransfer {
@@ -24,12 +24,12 @@ export class SnapshotImport implements ImportTransfer {
   readonly #slots: SlotSet;
   readonly #entries: FileEntries;
   readonly #reader: RdbReader;
-  readonly #command = new CommandBuffer();
-  readonly #cell = new BufferCell();
+  readonly #excerpts: RdbExcerpts | null;
   #latestSlot = 0;
 
-  /** Keys of other slots are left out. */
-  constructor(server: ServerState, slots: SlotSet) {
+  /** Keys of other slots are left out. `propagates` is false for an excerpt, whose own command is propagated. */
+  constructor(server: ServerState, slots: SlotSet, { propagates }: { propagates: boolean }) {
+    this.#excerpts = propagates ? new RdbExcerpts() : null;
     this.#server = server;
     this.#slots = slots;
     this.#entries = new FileEntries(
@@ -52,6 +52,7 @@ export class SnapshotImport implements ImportTransfer {
   push(chunk: Uint8Array): void {
     const reader = this.#reader;
     this.receivedBytes += chunk.length;
+    this.#excerpts?.push(chunk);
     try {
       reader.push(chunk);
       do {
@@ -62,6 +63,8 @@ export class SnapshotImport implements ImportTransfer {
       throw error instanceof RdbError || error instanceof DatasetError
         ? failure(error.message)
         : error;
+    } finally {
+      this.#propagate();
     }
   }
 
@@ -98,9 +101,16 @@ export class SnapshotImport implements ImportTransfer {
     end: number,
   ): boolean {
     const { keyBytes, keyStart, keyEnd, expireAtMs } = head;
-    const { databases, types, feed } = this.#server;
+    const { databases, types, feed, moves, availability } = this.#server;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
-    if (!this.#slots.has(slot)) return false;
+    if (!this.#slots.has(slot)) {
+      this.#excerpts?.skip(this.#reader.entryEnd);
+      return false;
+    }
+    // A replica may still be deleting what it had in this slot before.
+    if (moves.leavingSlots.isActive && availability.replaySession === null) {
+      moves.leavingSlots.arrive(slot);
+    }
     const database = databases[head.database];
     if (database === undefined) throw keyRefusal('NO_SUCH_DATABASE', head, types.names[kind]);
     if (database.countInSlot(slot) === 0) {
@@ -113,33 +123,15 @@ export class SnapshotImport implements ImportTransfer {
       database.setCollection(slot, keyBytes, keyStart, keyEnd, kind, bytes, start, end, expireAtMs);
       this.#entries.release();
     }
-    if (!feed.isActive) return true;
-    this.#cell.show(bytes, start, end);
-    this.#propagate(head, kind);
+    if (feed.isActive) this.#excerpts?.keep(this.#reader.entryEnd, head.database);
+    else this.#excerpts?.skip(this.#reader.entryEnd);
     return true;
   }
 
-  #propagate(head: RdbEntryHead, kind: ValueKind): void {
-    const { database, keyBytes, keyStart, keyEnd, expireAtMs } = head;
-    const { propagation, payloads, types, keyspace } = this.#server;
-    const cell = this.#cell;
-    // Commands refuse a time before 1970.
-    const timeMs = expireAtMs === NO_EXPIRY ? 0 : expireAtMs > 0 ? expireAtMs : 1;
-    const command = this.#command.begin(kind === ValueKind.string ? 'SET' : 'RESTORE');
-    command.bytes(keyBytes, keyStart, keyEnd);
-    if (kind === ValueKind.string) {
-      command.bytes(cell.bytes, cell.start, cell.end);
-      if (timeMs !== 0) command.word('PXAT').integer(timeMs);
-    } else {
-      const payload = payloads.dump(kind, cell, 'redis7');
-      command.integer(timeMs).bytes(payload, 0, payload.length).word('REPLACE').word('ABSTTL');
-    }
-    propagation.add(database, command, false);
-    const { expiringElements } = types.of(kind);
-    if (expiringElements === undefined) return;
-    const out = new Rebuilder(keyBytes.subarray(keyStart, keyEnd));
-    for (const times of expiringElements.timeCommands(cell, out, keyspace.collections)) {
-      propagation.add(database, times, false);
-    }
+  #propagate(): void {
+    const file = this.#excerpts?.take() ?? null;
+    if (file === null) return;
+    const command = new CommandBuffer().begin('CLUSTER').word('IMPORT').word('KEYS');
+    this.#server.propagation.add(ANY_DATABASE, command.bytes(file, 0, file.length), false);
   }
 }

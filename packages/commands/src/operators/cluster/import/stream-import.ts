@@ -131,6 +131,7 @@ export class StreamImport implements ImportTransfer {
     if (!command.accepts(args.count) || (flags & CommandFlag.script) !== 0) {
       throw failure(`the source has sent '${fullName}' in an unknown form`);
     }
+    if (fullName === 'cluster|import') throw failure('the source has begun an import of its own');
     if (fullName === 'select') this.#database = Math.max(0, Number(integerOf(args, 1)));
     const isWrite = (flags & CommandFlag.write) !== 0 || fullName === 'pfcount';
     // The tool copies the function libraries.
