@@ -25,10 +25,10 @@ import {
 import { dataDiffer, digestOf, readKeys, type Side, TARGET_GREETING } from './key-states.ts';
 import { writeLibraries } from './libraries.ts';
 import { checkRoom, type Load, megabytes } from './preflight.ts';
-import { type Command, nameOf } from './servers.ts';
+import { nameOf } from './servers.ts';
+import { sendSnapshot } from './snapshot-sender.ts';
 import { importCommand, type Shard } from './target.ts';
 
-const CHUNKS_PER_ROUND = 8;
 const KEYS_PER_BATCH = 500;
 
 export class RdbFile {
@@ -123,21 +123,15 @@ async function copy(
   { target, output }: Job,
   signal: AbortSignal,
   shards: readonly Shard[],
-  { id }: ImportRecord,
+  record: ImportRecord,
   file: RdbFile,
 ): Promise<void> {
-  const commands: Command[] = [];
-  let copiedBytes = 0;
-  for (const chunk of file.chunks()) {
-    commands.push(importCommand('SNAPSHOT', id, 0, copiedBytes, chunk.slice()));
-    copiedBytes += chunk.length;
-    if (commands.length < CHUNKS_PER_ROUND) continue;
-    signal.throwIfAborted();
-    await target.broadcast(shards, commands.splice(0));
+  const loaded = (copiedBytes: number): void => {
     const text = `${megabytes(copiedBytes)} of ${megabytes(file.sizeBytes)} copied`;
     output.status(text, { phase: 'copying', copiedBytes });
-  }
-  await target.broadcast(shards, [...commands, importCommand('LOADED', id, 0, 'file', 0)]);
+  };
+  await sendSnapshot({ access: target.access, shards, record, part: 0, signal, loaded }, file.chunks());
+  await target.broadcast(shards, [importCommand('LOADED', record.id, 0, 'file', 0)]);
 }
 
 /** The cluster has each key of the file. If it has the same number of keys, it has no other. */

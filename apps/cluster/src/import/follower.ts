@@ -7,12 +7,13 @@ import type { Reply } from '@slotmesh/resp';
 import { BLOCK_BYTES } from './byte-log.ts';
 import { all, Disruption, ImportError, retry } from './errors.ts';
 import { Channel, nameOf } from './servers.ts';
+import { sendSnapshot } from './snapshot-sender.ts';
 import type { Source } from './source.ts';
 import { SourceLink } from './source-link.ts';
 import { importCommand, type Shard, type Target } from './target.ts';
 
-/** What is in flight to a shard at a time. */
-export const ROUND_BYTES: number = 8 * BLOCK_BYTES;
+/** The part of the stream that is in flight to a shard at a time. */
+const ROUND_BYTES: number = 8 * BLOCK_BYTES;
 /** The stream that stays in memory for a successor that lags. */
 const TAIL_BYTES = 32 * 1024 * 1024;
 /** Each one costs the source a fork. */
@@ -187,27 +188,35 @@ export class Follower {
   }
 
   async #copy(link: SourceLink, shards: readonly Shard[], progressed: () => void): Promise<void> {
-    const { target, record } = this.#parts;
-    const snapshot = link.snapshot!;
+    const { target, record, signal } = this.#parts;
+    const loaded = (bytes: number): void => {
+      this.snapshotBytes = bytes;
+      progressed();
+    };
     this.listener?.(null);
-    for (this.snapshotBytes = 0; this.snapshotBytes < snapshot.end || !link.isSnapshotComplete; ) {
-      const to = Math.min(snapshot.end, this.snapshotBytes + ROUND_BYTES);
-      if (to === this.snapshotBytes) {
+    this.snapshotBytes = 0;
+    await sendSnapshot(
+      { access: target.access, shards, record, part: this.#part, signal, loaded },
+      this.#snapshotPieces(link),
+    );
+    const end = importCommand('LOADED', record.id, this.#part, link.history, link.stream.start);
+    await target.broadcast(shards, [end], this.#toTarget);
+    link.snapshot = null;
+  }
+
+  async *#snapshotPieces(link: SourceLink): AsyncGenerator<Uint8Array> {
+    const snapshot = link.snapshot!;
+    for (let offset = 0; offset < snapshot.end || !link.isSnapshotComplete; ) {
+      if (offset === snapshot.end) {
         await this.#awaitBytes(link);
         continue;
       }
-      const commands = snapshot
-        .pieces(this.snapshotBytes, to)
-        .map(([at, bytes]) => importCommand('SNAPSHOT', record.id, this.#part, at, bytes));
-      await target.broadcast(shards, commands, this.#toTarget);
-      this.snapshotBytes = to;
-      snapshot.trim(to);
+      const [[, bytes]] = snapshot.pieces(offset, Math.min(snapshot.end, offset + BLOCK_BYTES));
+      yield bytes;
+      offset += bytes.length;
+      snapshot.trim(offset);
       link.trimmed();
-      progressed();
     }
-    const loaded = importCommand('LOADED', record.id, this.#part, link.history, link.stream.start);
-    await target.broadcast(shards, [loaded], this.#toTarget);
-    link.snapshot = null;
   }
 
   /** Brings each shard from its offset to `to`. */

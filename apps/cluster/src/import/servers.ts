@@ -29,7 +29,7 @@ export interface Server {
 }
 
 /** A large value needs time, and the server is silent meanwhile. */
-const REPLY_MS_MAX = 30_000;
+export const REPLY_MS_MAX = 30_000;
 
 export function nameOf({ address }: Server): string {
   return formatAddress(address);
