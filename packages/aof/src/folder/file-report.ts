@@ -7,7 +7,7 @@ import {
   RdbReader,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
-import { isEmptyModuleAux } from '@slotmesh/rdb/internal';
+import { IMPORT_MARK, isEmptyModuleAux } from '@slotmesh/rdb/internal';
 import { latin1 } from '@slotmesh/resp';
 import { BASE_FIELDS, beginsWithRdb } from '../base.ts';
 import { AofCheck } from '../check.ts';
@@ -202,8 +202,9 @@ export class RdbPart {
     if (event.kind === 'entry') {
       this.keyCount++;
       if (event.value.type === 'module') this.#noteType(event.value.name);
-    } else if (event.kind === 'moduleAux' && !isEmptyModuleAux(event)) this.#noteType(event.name);
-    else if (event.kind === 'end') this.hasChecksum = event.checksum === 'verified';
+    } else if (event.kind === 'moduleAux') {
+      if (!isEmptyModuleAux(event) && event.name !== IMPORT_MARK) this.#noteType(event.name);
+    } else if (event.kind === 'end') this.hasChecksum = event.checksum === 'verified';
     else if (event.kind === 'aux') this.#noteField(latin1(event.name), latin1(event.value));
   }
 

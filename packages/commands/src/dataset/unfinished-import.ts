@@ -2,9 +2,9 @@
 // record, and would serve those data. But all of them refuse a file with data of a module that they lack.
 
 import type { RdbModuleAux, RdbWriter } from '@slotmesh/rdb';
-import { ModulePart, moduleId } from '@slotmesh/rdb/internal';
+import { IMPORT_MARK, ModulePart, moduleId } from '@slotmesh/rdb/internal';
 
-const MARK_ID = moduleId('importing', 0);
+const MARK_ID = moduleId(IMPORT_MARK, 0);
 /** A module without any data, or with only a zero, would be skipped. */
 const MARK_PARTS = Uint8Array.of(ModulePart.uint, 1, ModulePart.end);
 

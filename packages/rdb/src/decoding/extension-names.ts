@@ -7,6 +7,9 @@ import { moduleParts } from './decode-module.ts';
 export const EXTENSION_MARK = 'slotmesh:';
 const MARK_BYTES_MAX = 80;
 
+/** No module has this name. Its data mark a file of an unfinished import, which only a cluster node of slotmesh may load. */
+export const IMPORT_MARK = 'importing';
+
 /** By the name of the type. These have the formats of Redis's modules, and so no mark. */
 export const KNOWN_EXTENSIONS: ReadonlyMap<string, string> = new Map([
   ['ReJSON-RL', 'ReJSON'],
