@@ -16,6 +16,8 @@ class KeptView {
 const FIRST = new KeptView();
 const SECOND = new KeptView();
 const THIRD = new KeptView();
+/** Loading an RDB file takes turns between four buffers: its chunk, unpacked strings, and the key and the value of a collection. */
+const FOURTH = new KeptView();
 let misses = 0;
 
 /** A view of the same memory, to read and write unaligned words. The buffer is not freed before others follow, or `forgetViews`. */
@@ -25,11 +27,13 @@ export function viewOf(bytes: Uint8Array): DataView {
   return kept.view;
 }
 
-/** Replaces the least recently used view, unless the third one fits. */
+/** Replaces the least recently used view, unless the third or the fourth one fits. */
 function otherView(bytes: Uint8Array): KeptView {
   if (bytes === THIRD.bytes) return THIRD;
+  if (bytes === FOURTH.bytes) return FOURTH;
   let oldest = FIRST.usedAt <= SECOND.usedAt ? FIRST : SECOND;
   if (THIRD.usedAt < oldest.usedAt) oldest = THIRD;
+  if (FOURTH.usedAt < oldest.usedAt) oldest = FOURTH;
   oldest.bytes = bytes;
   oldest.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   misses++;
@@ -38,7 +42,7 @@ function otherView(bytes: Uint8Array): KeptView {
 
 /** Drops the references to the buffers that {@link viewOf} was given, so that their memory can be freed. */
 export function forgetViews(): void {
-  for (const kept of [FIRST, SECOND, THIRD]) {
+  for (const kept of [FIRST, SECOND, THIRD, FOURTH]) {
     kept.bytes = NO_BYTES;
     kept.view = NO_VIEW;
   }

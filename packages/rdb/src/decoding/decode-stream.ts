@@ -29,8 +29,8 @@ export class StreamDecoder {
   readonly #groups: GroupDecoder;
   #visitor!: RdbCollectionVisitor;
   /** The entry that was read last, also if it is deleted, and the last one that is not. */
-  #previousId: RdbStreamId | null = null;
-  #lastId: RdbStreamId | null = null;
+  #previousId: EntryId | null = null;
+  #lastId: EntryId | null = null;
 
   constructor(cursor: Cursor, check: ListpackCheck) {
     this.#cursor = cursor;
@@ -55,12 +55,12 @@ export class StreamDecoder {
       if (entries.areExact(this.#previousId)) {
         const listpack = { bytes: string, start: stringStart, end: stringEnd };
         this.#visitor.streamNode(id, listpack);
-        this.#previousId = exactId(entries.previous);
-        this.#lastId = exactId(entries.last);
+        this.#previousId = entries.previous;
+        this.#lastId = entries.last;
         return;
       }
     }
-    this.#unpack(first);
+    this.#unpack(exactId(first));
   }
 
   /** Reads what comes behind the nodes. Yields the plan of each part before it reads that part from the cursor. */
@@ -72,7 +72,7 @@ export class StreamDecoder {
     let lastId = readId(cursor);
     // The last id must not be lower than the id of an existing entry, or a later entry could get the same id.
     const last = this.#lastId;
-    if (last !== null && compareIds(last, lastId) > 0) lastId = last;
+    if (last !== null && isBehind(last, lastId)) lastId = exactId(last);
     const history = version === 1 ? null : readHistory(cursor);
     const groups = visitor.streamGroups ?? new GroupCollector();
     if (!(groups instanceof GroupCollector)) visitor.streamFacts({ lastId, history, groups: [] });
@@ -101,8 +101,8 @@ export class StreamDecoder {
       const sequence = BigInt.asUintN(64, first.sequence + BigInt(pack.nextInteger()));
       const id = { ms, sequence };
       const previous = this.#previousId;
-      const isAfter = previous === null || compareIds(previous, id) < 0;
-      if (!isAfter || compareIds(first, id) > 0) badStream(cursor, 'unsorted ids');
+      const isAfter = previous === null || isBehind(id, previous);
+      if (!isAfter || isBehind(first, id)) badStream(cursor, 'unsorted ids');
       this.#previousId = id;
       const { fields, elements } = readFields(cursor, pack, flags, masterFields);
       if (pack.nextInteger() !== elements) badStream(cursor, 'an entry with a wrong length');
@@ -117,32 +117,32 @@ export class StreamDecoder {
 type Uint64 = number | bigint;
 
 interface EntryId {
-  ms: Uint64;
-  sequence: Uint64;
+  readonly ms: Uint64;
+  readonly sequence: Uint64;
 }
 
 /** Checks a node without unpacking it. Its listpack has been checked before. */
 class PackedEntries {
   /** The last entry, and the last one that is not deleted. */
-  readonly previous: EntryId;
-  readonly last: EntryId;
+  previous: EntryId;
+  last: EntryId;
   readonly #bytes: Uint8Array;
   readonly #first: EntryId;
   #at: number;
   /** Elements that were not read yet. */
   #left: number;
 
-  constructor(bytes: Uint8Array, start: number, elements: number, first: RdbStreamId) {
+  constructor(bytes: Uint8Array, start: number, elements: number, first: EntryId) {
     this.#bytes = bytes;
-    this.#first = { ms: sum(first.ms, 0), sequence: sum(first.sequence, 0) };
-    this.previous = { ...this.#first };
-    this.last = { ...this.#first };
+    this.#first = first;
+    this.previous = first;
+    this.last = first;
     this.#at = start + LISTPACK_HEADER_BYTES;
     this.#left = elements;
   }
 
   /** Whether the node can be used as it is: all counters are right, and its ids are in order and behind `before`. */
-  areExact(before: RdbStreamId | null): boolean {
+  areExact(before: EntryId | null): boolean {
     const live = this.#integer();
     const deleted = this.#integer();
     const fields = this.#integer();
@@ -155,7 +155,7 @@ class PackedEntries {
       if (!this.#id(isFirst) || !this.#fields(flags, fields)) return false;
       if (isFirst && before !== null && !isBehind(this.previous, before)) return false;
       found[flags & DELETED]++;
-      if ((flags & DELETED) === 0) Object.assign(this.last, this.previous);
+      if ((flags & DELETED) === 0) this.last = this.previous;
     }
     // Redis deletes a node with its last entry.
     return found[0] === live && found[1] === deleted && live > 0;
@@ -170,7 +170,7 @@ class PackedEntries {
     const id = { ms: sum(this.#first.ms, ms), sequence: sum(this.#first.sequence, sequence) };
     const isSame = id.ms === previous.ms && id.sequence === previous.sequence;
     const isNext = isFirst && isSame ? true : isBehind(id, previous);
-    Object.assign(previous, id);
+    this.previous = id;
     return isNext;
   }
 
@@ -226,13 +226,6 @@ function exactId({ ms, sequence }: EntryId): RdbStreamId {
   return { ms: BigInt(ms), sequence: BigInt(sequence) };
 }
 
-/** Compares two ids. Returns a negative number, 0 or a positive number. */
-function compareIds(a: RdbStreamId, b: RdbStreamId): number {
-  if (a.ms !== b.ms) return a.ms < b.ms ? -1 : 1;
-  if (a.sequence === b.sequence) return 0;
-  return a.sequence < b.sequence ? -1 : 1;
-}
-
 function readHistory(cursor: Cursor): RdbStreamHistory {
   return {
     firstId: readId(cursor),
@@ -242,9 +235,15 @@ function readHistory(cursor: Cursor): RdbStreamHistory {
 }
 
 /** Reads an id of 16 bytes. */
-function rawId(bytes: Uint8Array, at: number): RdbStreamId {
-  const view = new DataView(bytes.buffer, bytes.byteOffset + at, ID_BYTES);
-  return { ms: view.getBigUint64(0), sequence: view.getBigUint64(8) };
+function rawId(bytes: Uint8Array, at: number): EntryId {
+  return { ms: uint64At(bytes, at), sequence: uint64At(bytes, at + ID_BYTES / 2) };
+}
+
+function uint64At(bytes: Uint8Array, at: number): Uint64 {
+  let number = 0;
+  for (let i = 0; i < 8; i++) number = number * 256 + bytes[at + i];
+  if (number <= Number.MAX_SAFE_INTEGER) return number;
+  return new DataView(bytes.buffer, bytes.byteOffset + at, 8).getBigUint64(0);
 }
 
 /** Reads fields and values in turn. Also returns how many listpack elements the entry has before its element count. */

@@ -89,13 +89,15 @@ export class StreamLoader implements ElementLoader, RdbGroupVisitor {
 }
 
 function exact(value: bigint): Int64 {
-  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  const number = Number(value);
+  return Number.isSafeInteger(number) ? number : value;
 }
 
 function numberAt(bytes: Uint8Array, start: number): Int64 {
-  let value = 0n;
-  for (let i = 0; i < HALF_ID_BYTES; i++) value = (value << 8n) | BigInt(bytes[start + i]);
-  return exact(value);
+  let number = 0;
+  for (let i = 0; i < HALF_ID_BYTES; i++) number = number * 256 + bytes[start + i];
+  if (Number.isSafeInteger(number)) return number;
+  return new DataView(bytes.buffer, bytes.byteOffset + start, HALF_ID_BYTES).getBigUint64(0);
 }
 
 function rangesOf(texts: readonly Uint8Array[]): ByteRanges {
