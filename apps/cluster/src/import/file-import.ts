@@ -130,7 +130,10 @@ async function copy(
     const text = `${megabytes(copiedBytes)} of ${megabytes(file.sizeBytes)} copied`;
     output.status(text, { phase: 'copying', copiedBytes });
   };
-  await sendSnapshot({ access: target.access, shards, record, part: 0, signal, loaded }, file.chunks());
+  await sendSnapshot(
+    { access: target.access, shards, record, part: 0, signal, loaded },
+    file.chunks(),
+  );
   await target.broadcast(shards, [importCommand('LOADED', record.id, 0, 'file', 0)]);
 }
 

@@ -36,7 +36,11 @@ export async function sendSnapshot(
     const login = loginCommands(access.credentials ?? {});
     const connection = await ServerConnection.open(shard.address, login, REPLY_MS_MAX, access.tls);
     connections.push(connection);
-    const error = errorOf(await checkPeer(connection, [shard], REPLY_MS_MAX), nameOf(shard), 'CLUSTER');
+    const error = errorOf(
+      await checkPeer(connection, [shard], REPLY_MS_MAX),
+      nameOf(shard),
+      'CLUSTER',
+    );
     if (error !== null) throw error;
     return connection;
   };

@@ -6,6 +6,11 @@ export {
   moduleId,
   moduleParts,
 } from '../decoding/decode-module.ts';
-export { EXTENSION_MARK, extensionNameOf, IMPORT_MARK, KNOWN_EXTENSIONS } from '../decoding/extension-names.ts';
+export {
+  EXTENSION_MARK,
+  extensionNameOf,
+  IMPORT_MARK,
+  KNOWN_EXTENSIONS,
+} from '../decoding/extension-names.ts';
 export { RdbExcerpts } from '../excerpt.ts';
 export { ModulePart } from '../format.ts';
