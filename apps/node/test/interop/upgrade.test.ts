@@ -5,13 +5,16 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { keyForSlot } from '@slotmesh/crc16-slots';
+import { encodeCommands } from '@slotmesh/resp';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { eventually, until } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { buildReleasedServer, hasRelease } from '../../../../scripts/testing/released-server.ts';
 import { Fleet, follow, formCluster, joinAll } from '../../../../scripts/testing/servers/fleet.ts';
+import { infoNumber } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
   type ServerProcess,
   slotmeshNode,
@@ -21,6 +24,9 @@ const RELEASE = 'f5cd44a6';
 const TOOL = fileURLToPath(new URL('../../../cluster/bin/slotmesh-cluster', import.meta.url));
 const PATIENTLY = { timeoutMs: 120_000 };
 const DIRECTIVES = ['--cluster-node-timeout', '10000', '--cluster-allow-replica-migration', 'no'];
+
+const APPENDS = ['--appendonly', 'yes'];
+const PLAIN = ['--aof-use-rdb-preamble', 'no'];
 
 const tool = (...args: string[]) => promisify(execFile)(process.execPath, [TOOL, ...args]);
 
@@ -62,6 +68,27 @@ class Appender {
     return this.#done;
   }
 }
+
+/** Plays `slotmesh import` until the cut-over. A file of version 4 needs no checksum. */
+async function importKey({ port }: ServerProcess): Promise<void> {
+  const slots = '0-16383';
+  const parts = [{ slots, position: null }];
+  const record = { version: 1, id: 'i', source: 'old', state: 'copying', slots, parts };
+  const file = Buffer.from('REDIS0004\x00\x03key\x05value\xff', 'latin1');
+  const steps = [
+    ['BEGIN', JSON.stringify(record)],
+    ['SNAPSHOT', 'i', 0, 0, file],
+    ['LOADED', 'i', 0, 'file', 0],
+  ];
+  const commands = encodeCommands(steps.map((step) => ['CLUSTER', 'IMPORT', ...step]));
+  await eventually('the key is imported', async () => {
+    const replies = await TestClient.with(port, (client) => client.write(commands).take(3));
+    expect(replies).toEqual(['OK', 'OK', 'OK']);
+  });
+}
+
+const untilRewritten = (server: ServerProcess) =>
+  until('no rewrite runs', async () => (await infoNumber(server, 'aof_rewrite_in_progress')) === 0);
 
 const isPrimary = async (server: ServerProcess) =>
   /role:master/.test(await server.text('INFO', 'replication'));
@@ -136,6 +163,45 @@ describeIfInstalled(
       },
       600_000,
     );
+
+    it.each([
+      { name: 'an RDB file', directives: [], save: 'SAVE' },
+      { name: 'an append-only file', directives: APPENDS, save: null },
+      { name: 'a rewritten file', directives: APPENDS, save: 'BGREWRITEAOF' },
+      { name: 'a file of commands', directives: [...APPENDS, ...PLAIN], save: 'BGREWRITEAOF' },
+    ])('refuses $name until an import has finished', async ({ directives, save }) => {
+      const kind = { ...slotmeshNode };
+      const [node] = await fleet.start([kind], directives);
+      const restartAs = async (args: readonly string[]): Promise<void> => {
+        await node.kill('SIGTERM');
+        kind.args = args;
+        await node.start();
+      };
+      await formCluster([node]);
+      await importKey(node);
+      if (save !== null) await node.call(save);
+      await untilRewritten(node);
+      await expect(restartAs([released])).rejects.toThrow(/module importing|'IMPORT'/);
+      await restartAs(slotmeshNode.args);
+      await eventually('the import ends', () => node.call('CLUSTER', 'IMPORT', 'FINISH', 'i', 0));
+      if (save === 'SAVE') await node.call(save);
+      else await node.logged('AOF rewrite finished successfully');
+      await restartAs([released]);
+      expect(await eventually('the node serves', () => node.call('GET', 'key'))).toBe('value');
+    });
+
+    it('is no replica until an import has finished', async () => {
+      const servers = await fleet.start([slotmeshNode, { ...slotmeshNode, args: [released] }]);
+      const [primary, replica] = servers;
+      await formCluster([primary]);
+      await joinAll(servers);
+      await importKey(primary);
+      await replica.call('CLUSTER', 'REPLICATE', await primary.text('CLUSTER', 'MYID'));
+      await replica.logged('module importing');
+      expect(await replica.call('DBSIZE')).toBe(0);
+      await primary.call('CLUSTER', 'IMPORT', 'FINISH', 'i', 0);
+      await until('the replica has the key', async () => (await replica.call('DBSIZE')) === 1);
+    });
   },
   'by a clone with the whole history',
 );

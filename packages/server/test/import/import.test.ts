@@ -118,6 +118,23 @@ describe('a shard that imports', () => {
     else expect([shard.ask(0, 'GET kept'), shard.ask(0, 'GET due')]).toEqual(['2', '1']);
   });
 
+  it('takes no propagated step from a client', () => {
+    const shard = loaded();
+    for (const step of ['RECORD', 'KEYS']) {
+      expect(String(shard.import(step, ''))).toContain('syntax error');
+    }
+  });
+
+  it('waits while a replica is online that would skip its commands', () => {
+    const shard = new Shard({ 'repl-diskless-sync-delay': '0' }, 0);
+    const replica = shard.connect(0);
+    replica.send(['PSYNC', '?', '-1'], () => undefined);
+    shard.until(() => String(shard.ask(0, 'INFO replication')).includes('state=online'));
+    expect(String(shard.begin())).toContain('has not announced the extension slotmesh-import');
+    shard.ask(0, 'CLIENT KILL TYPE replica');
+    expect(shard.begin()).toBe('OK');
+  });
+
   it('passes its record to a replica that synchronizes later', () => {
     const shard = loaded();
     shard.kill(2);
