@@ -63,7 +63,7 @@ const LONG = [
   'apps/node/test/replication/!(small-snapshots).test.ts',
   'apps/node/test/interop/!(cluster-clients).test.ts',
   'apps/cluster/test/{moving-slots,peers}.test.ts',
-  'apps/cluster/test/import/import.test.ts',
+  'apps/cluster/test/import/*.test.ts',
   'apps/slotmesh/test/embedded/programs.test.ts',
   'apps/slotmesh/test/embedded/short-runs.test.ts',
   'apps/slotmesh/test/embedded/shared-processes.test.ts',

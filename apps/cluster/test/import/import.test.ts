@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { TestClient } from '../../../../scripts/testing/clients/test-client.ts';
-import { eventually, until } from '../../../../scripts/testing/eventually.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { Fleet, formCluster } from '../../../../scripts/testing/servers/fleet.ts';
+import { formCluster } from '../../../../scripts/testing/servers/fleet.ts';
 import {
   dumpPath,
   errorOf,
@@ -23,77 +23,29 @@ import {
 } from '../../../../scripts/testing/servers/server-process.ts';
 import { startWithTls } from '../../../../scripts/testing/servers/tls.ts';
 import {
+  CAUGHT_UP,
+  cluster,
+  follow,
+  importing,
+  moreRounds,
+  newFleet,
+  pair,
+  write,
+} from './lifetimes.ts';
+import {
   askCluster,
   FAR_MS,
   fillAllTypes,
-  Ledger,
   pipeline,
   primariesOf,
   STANDALONE,
-  startImport,
   succeed,
   tool,
   type Words,
 } from './scene.ts';
 
 const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
-const CAUGHT_UP = 'has caught up';
 const FENCE = ['CONFIG', 'GET', 'min-replicas-to-write'];
-
-function newFleet(): Fleet {
-  const fleet = new Fleet();
-  onTestFinished(() => fleet.dispose());
-  return fleet;
-}
-
-async function cluster(fleet: Fleet, count: number, flags: string[], directives: string[] = []) {
-  const args = [...PATIENT, '--enable-debug-command', 'yes', ...directives];
-  const nodes = await fleet.start(Array(count).fill(ours), args);
-  await succeed('create', ...nodes.map(({ address }) => address), ...flags);
-  return nodes;
-}
-
-async function pair(kind: ServerKind, ...directives: string[]) {
-  const fleet = newFleet();
-  const [[source], [target]] = await Promise.all([
-    fleet.start([kind], STANDALONE),
-    cluster(fleet, 1, ['--single-shard'], directives),
-  ]);
-  return { fleet, source, target };
-}
-
-function importing(target: ServerProcess, from: ServerProcess | string, ...flags: string[]) {
-  const source = typeof from === 'string' ? from : from.address;
-  // A busy machine must not make a cut-over give up.
-  const isPatient = flags.includes('--cut-over') && /:\d+$/.test(source);
-  return [
-    'import',
-    target.address,
-    '--from',
-    source,
-    ...(isPatient ? ['--stop-limit', '60'] : []),
-    ...flags,
-  ];
-}
-
-function follow(target: ServerProcess, source: ServerProcess, ...flags: string[]) {
-  const process = startImport(target, source.address, ...flags);
-  onTestFinished(async () => void (await process.end('SIGKILL')));
-  return process;
-}
-
-function write(server: ServerProcess, slot: number, more?: (n: number) => Words[]): Ledger {
-  const ledger = new Ledger(server, slot, more);
-  ledger.pauseMs = 20;
-  onTestFinished(() => ledger.stop().catch(() => undefined));
-  return ledger;
-}
-
-async function moreRounds(ledger: Ledger): Promise<void> {
-  const { rounds } = ledger;
-  const hasMore = async () => ledger.rounds > rounds + 5;
-  await Promise.race([until('the source has more writes', hasMore), ledger.ended]);
-}
 
 /** What only a standalone server can do. */
 const acrossSlots = (n: number): Words[] => [
