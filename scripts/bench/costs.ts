@@ -9,11 +9,21 @@ const TICKS_PER_SECOND = 100;
 
 /** User and system time of all threads of a process, seconds; NaN where the system does not tell. */
 export function cpuSeconds(pid: number): number {
+  return secondsInStat(pid, 11, 13);
+}
+
+/** The same, with the time of its child processes that have ended. */
+export function cpuSecondsWithForks(pid: number): number {
+  return secondsInStat(pid, 11, 15);
+}
+
+function secondsInStat(pid: number, firstField: number, endField: number): number {
   if (process.platform !== 'linux') return Number.NaN;
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
   // The second field is the program's name in parentheses and may hold anything.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+  const ticks = fields.slice(firstField, endField).reduce((sum, text) => sum + Number(text), 0);
+  return ticks / TICKS_PER_SECOND;
 }
 
 /**

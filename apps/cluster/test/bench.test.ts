@@ -15,6 +15,8 @@ describeWithNewerServers('the benchmark of rebalance', () => {
 
 describeWithNewerServers('the benchmark of import', () => {
   it('prints the times of a source', async () => {
-    expect(await quickOutput(runImport)).toMatch(/^standalone +100 .*x\).*x\) .* \d+$/m);
+    expect(await quickOutput(runImport)).toMatch(
+      /^standalone +100 +three durable nodes .*x\).*x\)$[\s\S]*^standalone +100 +[\d.]+ +\d+$/m,
+    );
   });
 }, [VALKEY_9]);
