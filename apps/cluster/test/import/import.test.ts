@@ -327,6 +327,28 @@ describeWithRedis('an import', () => {
     expect(await askCluster(nodes, ['GET', 'b'])).toBe('3');
   });
 
+  it('gives the replicas of each shard the keys of their primary', async () => {
+    const fleet = newFleet();
+    const [source] = await fleet.start([ours], STANDALONE);
+    const nodes = await cluster(fleet, 4, ['--replicas', '1']);
+    await fillAllTypes([source], 500);
+    const noise = Array.from({ length: 60_000 }, (_, i) => `${(i * 2_654_435_761) % 2 ** 32}`);
+    await pipeline(source, [
+      ['JSON.SET', 'document', '$', '[1.5]'],
+      ['HSETEX', 'timed', 'PXAT', FAR_MS, 'FIELDS', 1, 'a', 1],
+      ['SET', 'large', noise.join()],
+      ['SADD', 'many', ...noise],
+    ]);
+    await succeed(...importing(nodes[0], source, '--cut-over'));
+    const digestsOf = (servers: ServerProcess[]) =>
+      Promise.all(servers.map((server) => server.text('DEBUG', 'DIGEST')));
+    const digests = await digestsOf(await primariesOf(nodes));
+    await eventually('each digest is there twice', async () =>
+      expect((await digestsOf(nodes)).sort()).toEqual([...digests, ...digests].sort()),
+    );
+    for (const node of nodes) expect(node.log()).not.toContain('IMPORTFAILED');
+  });
+
   describe('of a file', () => {
     it('checks, copies and compares it', async () => {
       const { source, target } = await pair(redisServer);
