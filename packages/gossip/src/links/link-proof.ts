@@ -26,7 +26,7 @@ import { type LinkId, NO_LINK, type NodeIndex } from '@slotmesh/topology';
 import { extensionsFor } from '../messages/extensions.ts';
 import { buildHeader } from '../messages/header.ts';
 import type { GossipContext } from '../state/context.ts';
-import { PROOF_DEMAND_PAUSE_MS } from '../state/limits.ts';
+import { PROOF_DEMAND_PAUSE_MS, STALE_ATTEMPT_MS } from '../state/limits.ts';
 import { isInbound } from '../state/link-table.ts';
 import { ProofSupport } from '../state/peer-proofs.ts';
 
@@ -132,6 +132,7 @@ export function claimLink(
     attachInboundLink(context, sender, link);
     return true;
   }
+  dropStaleAttempt(context, sender);
   if (topology.outboundLink(sender) === NO_LINK) context.reconnectNow.add(sender);
   else if (proof.isDemanded) {
     // A PONG with a wrong token answers a demand that has reached the wrong node, for example after two nodes have swapped their
@@ -141,6 +142,14 @@ export function claimLink(
     sendProof(context, sender, proof.token, !isWrongAnswer);
   }
   return false;
+}
+
+/** The member seems to be back. An attempt to connect from the time when it was down may wait for seconds until it sends its next packet. */
+function dropStaleAttempt(context: GossipContext, node: NodeIndex): void {
+  const { topology, links, nowMs } = context;
+  const link = topology.outboundLink(node);
+  if (link === NO_LINK || links.isUp(link)) return;
+  if (nowMs - links.createdMs(link) > STALE_ATTEMPT_MS) context.dropLink(link);
 }
 
 function proofIn(message: BusMessage, sender: string): Proof | null {

@@ -31,6 +31,9 @@ export const RECONNECT_PAUSE_MS_MAX = 1000;
 /** ... or up to this for each node that cannot be reached. So a node makes some twenty attempts a second, however many have failed. */
 export const RECONNECT_PAUSE_MS_PER_NODE = 50;
 
+/** An attempt to connect that has taken this long has lost its first packet. */
+export const STALE_ATTEMPT_MS = 1000;
+
 /** Gossip entries for a member that knows the same nodes. */
 export const FEW_ENTRIES = 8;
 
