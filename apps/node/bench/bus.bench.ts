@@ -41,7 +41,11 @@ async function measure(size: number, quick: boolean): Promise<TableRow[]> {
         await fleet.start([PAIR[i]], ['--cluster-node-timeout', String(NODE_TIMEOUT_MS)]);
       }
       await formCluster(
-        fleet.servers.map(({ port }) => ({ host: '127.0.0.1', port, busPort: port + BUS_PORT_OFFSET })),
+        fleet.servers.map(({ port }) => ({
+          host: '127.0.0.1',
+          port,
+          busPort: port + BUS_PORT_OFFSET,
+        })),
         { replicas: quick ? 0 : 1, timeoutMs: FORMING_MS_MAX },
       );
     }

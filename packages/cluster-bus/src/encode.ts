@@ -181,7 +181,10 @@ function writeGossipEntry(view: DataView, offset: number, entry: GossipEntry): v
   writeU16(view, offset + Gossip.altPort, entry.altPort, 'altPort');
 }
 
-function encodePublish({ kind, header, channel, message }: PublishMessage, begin: Begin): Uint8Array {
+function encodePublish(
+  { kind, header, channel, message }: PublishMessage,
+  begin: Begin,
+): Uint8Array {
   checkBytes(channel, 'a channel');
   checkBytes(message, 'a published message');
   const bodyBytes = PUBLISH_PREFIX_BYTES + channel.length + message.length;
@@ -194,7 +197,10 @@ function encodePublish({ kind, header, channel, message }: PublishMessage, begin
   return bytes;
 }
 
-function encodeUpdate({ header, configEpoch, node, slots }: UpdateMessage, begin: Begin): Uint8Array {
+function encodeUpdate(
+  { header, configEpoch, node, slots }: UpdateMessage,
+  begin: Begin,
+): Uint8Array {
   const { bytes, view } = begin(MessageType.update, header, UPDATE_BYTES, 0);
   const body = bytes.length - UPDATE_BYTES;
   writeU64(view, body, configEpoch, 'configEpoch');
@@ -203,7 +209,10 @@ function encodeUpdate({ header, configEpoch, node, slots }: UpdateMessage, begin
   return bytes;
 }
 
-function encodeModule({ header, moduleId, type, payload }: ModuleMessage, begin: Begin): Uint8Array {
+function encodeModule(
+  { header, moduleId, type, payload }: ModuleMessage,
+  begin: Begin,
+): Uint8Array {
   checkBytes(moduleId, 'a module id');
   checkBytes(payload, 'the payload of a module');
   if (moduleId.length !== MODULE_ID_BYTES) {

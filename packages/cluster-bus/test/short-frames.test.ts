@@ -20,7 +20,11 @@ import { bareHeader } from './frames.ts';
 import { plain } from './plain.ts';
 
 const FLAGS = MessageFlag.shortFrames | MessageFlag.extensionData;
-const HEADER: BusHeader = { ...bareHeader, messageFlags: FLAGS, slots: SlotSet.fromRanges([{ start: 0, end: 5460 }]) };
+const HEADER: BusHeader = {
+  ...bareHeader,
+  messageFlags: FLAGS,
+  slots: SlotSet.fromRanges([{ start: 0, end: 5460 }]),
+};
 const SHARD: PingExtension[] = [{ kind: 'shardId', shardId: 'c'.repeat(40) }];
 
 function ping(fields: Partial<BusHeader> = {}, extensions = SHARD): ShortMessage {
@@ -30,14 +34,22 @@ function ping(fields: Partial<BusHeader> = {}, extensions = SHARD): ShortMessage
 /** Each header differs from the one before in a few fields, so that every part is sometimes left out. */
 const conversation: fc.Arbitrary<BusMessage[]> = fc
   .array(
-    fc.tuple(arbitrary.message, arbitrary.header, fc.subarray(Object.keys(HEADER), { maxLength: 3 }), fc.boolean()),
+    fc.tuple(
+      arbitrary.message,
+      arbitrary.header,
+      fc.subarray(Object.keys(HEADER), { maxLength: 3 }),
+      fc.boolean(),
+    ),
     { minLength: 1, maxLength: 8 },
   )
   .map((steps) => {
     let header = HEADER;
     let extensions: readonly PingExtension[] = [];
     return steps.map(([message, other, fields, keepsExtensions]) => {
-      header = { ...header, ...Object.fromEntries(fields.map((key) => [key, other[key as keyof BusHeader]])) };
+      header = {
+        ...header,
+        ...Object.fromEntries(fields.map((key) => [key, other[key as keyof BusHeader]])),
+      };
       header = { ...header, messageFlags: header.messageFlags | FLAGS };
       if (!('extensions' in message)) return { ...message, header };
       if (!keepsExtensions) extensions = message.extensions;
@@ -73,7 +85,9 @@ describe('short frames', () => {
     ];
     const frames = framesOf(messages);
     expect(frames.map(({ length }) => length)).toEqual([233, 16, 24, 29, 2066, 18]);
-    expect(Buffer.from(frames[2]).toString('hex')).toBe('52436d620000001800010001f30000000000000000000007');
+    expect(Buffer.from(frames[2]).toString('hex')).toBe(
+      '52436d620000001800010001f30000000000000000000007',
+    );
     expect(read(Buffer.concat(frames)).map(plain)).toEqual(messages.map(plain));
   });
 
@@ -133,7 +147,9 @@ describe('short frames', () => {
       }
     };
     const numRuns = Number(process.env.SLOTMESH_FUZZ_RUNS ?? 500);
-    fc.assert(fc.property(conversation, fc.array(edit, { minLength: 1, maxLength: 3 }), check), { numRuns });
+    fc.assert(fc.property(conversation, fc.array(edit, { minLength: 1, maxLength: 3 }), check), {
+      numRuns,
+    });
     expect(Math.min(outcomes.accepted, outcomes.refused)).toBeGreaterThan(20);
   });
 

@@ -261,7 +261,9 @@ function pingIfDue(
   const silentMs = nowMs - topology.pongReceivedMs(node);
   const isForLease = leasePingMs !== 0 && topology.isVoter(node);
   const hasTurns = takesTurns(context, node);
-  let isDue = hasTurns ? turns.isDue(context, node, isForLease) : silentMs > pingIntervalMs(options);
+  let isDue = hasTurns
+    ? turns.isDue(context, node, isForLease)
+    : silentMs > pingIntervalMs(options);
   if (!isDue && isForLease) {
     const answeredMs = topology.pingAnsweredMs(node);
     // The voters have to hear of an election soon: see succession.ts.

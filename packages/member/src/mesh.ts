@@ -87,7 +87,13 @@ export class Mesh {
     });
     const topology = new Topology({ id: self.id, address: onBus(self), createdMs: nowMs() });
     const announce = { ...gossipDefaults.announce, host: self.host };
-    const options = { nodeTimeoutMs: self.timeoutMs, lease: false, blacklistTtlS: BAN_S, announce, shortMessages: true };
+    const options = {
+      nodeTimeoutMs: self.timeoutMs,
+      lease: false,
+      blacklistTtlS: BAN_S,
+      announce,
+      shortMessages: true,
+    };
     this.#topology = topology;
     const facts = { keyCountInSlot: () => 0, replicationOffset: () => PROTOCOL_REVISION };
     this.#gossip = new Gossip({ topology, options, facts, random: host.random, nowMs: nowMs() });

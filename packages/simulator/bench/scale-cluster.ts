@@ -82,7 +82,12 @@ function calmOptions({ nodes, setup }: ScaleCase, seed: number): SimulationOptio
     faults: [],
     workloads: [],
   });
-  const replication = { ...options.replication, replicas: nodes - voters, saveEveryMs: 0, machine: {} };
+  const replication = {
+    ...options.replication,
+    replicas: nodes - voters,
+    saveEveryMs: 0,
+    machine: {},
+  };
   return { ...options, replication, operators: { ...options.operators, actions: [] } };
 }
 
@@ -165,7 +170,11 @@ class ScaleCluster {
     phases.push(
       this.#phase('resting', isAgreed, () => world.run(NODE_TIMEOUT_MS)),
       this.#phase('moving', isAgreed, () => this.#moveSlot(primaries[0], primaries[1])),
-      this.#phase('joining', () => world.nodes.every(knowsAll), () => this.#join(nodes[1])),
+      this.#phase(
+        'joining',
+        () => world.nodes.every(knowsAll),
+        () => this.#join(nodes[1]),
+      ),
       this.#phase('losing', isRecovered(left, lost, nodes.length > primaries.length), () => {
         for (const node of lost) node.stop('powerLost', world.dice(`losing/${node.index}`));
       }),
@@ -299,7 +308,9 @@ function isRecovered(
     left.every(({ topology }) =>
       ids.every((id) => {
         const node = topology.find(id);
-        return node !== NO_NODE && topology.isFail(node) && !(hasReplicas && topology.isVoter(node));
+        return (
+          node !== NO_NODE && topology.isFail(node) && !(hasReplicas && topology.isVoter(node))
+        );
       }),
     );
 }

@@ -15,16 +15,21 @@ import {
   PHASES,
   parseFigures,
   replaceFigures,
-  SETUPS,
   type ScaleCase,
   type ScaleFigures,
+  SETUPS,
   type Setup,
 } from './scale-figures.ts';
 import { scalePlot } from './scale-plot.ts';
 
 const SIZES = [10, 100, 300];
 /** Larger clusters would take too long. */
-const NODES_MAX: Readonly<Record<Setup, number>> = { default: Number.POSITIVE_INFINITY, full: 300, durable: 100, primaries: 300 };
+const NODES_MAX: Readonly<Record<Setup, number>> = {
+  default: Number.POSITIVE_INFINITY,
+  full: 300,
+  durable: 100,
+  primaries: 300,
+};
 /** Of small clusters, in which chance decides more, the median of several is told. */
 const SEEDS_OF_SMALL = 15;
 const SMALL_NODES_MAX = 30;

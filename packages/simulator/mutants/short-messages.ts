@@ -22,7 +22,13 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     name: 'question-is-answer',
     source: 'rule A10: only answers extend the lease',
     breaks: "A voter's PING extends the lease as its answer does.",
-    edits: [{ file: 'gossip/src/links/turns.ts', find: 'topology.setPongReceived(node, nowMs);', replace: 'topology.setPongReceived(node, nowMs); topology.setPingAnswered(node, nowMs);' }],
+    edits: [
+      {
+        file: 'gossip/src/links/turns.ts',
+        find: 'topology.setPongReceived(node, nowMs);',
+        replace: 'topology.setPongReceived(node, nowMs); topology.setPingAnswered(node, nowMs);',
+      },
+    ],
     options: WRITTEN,
     foundBy: ['A10', 'A11', 'B3'],
     seedsMean: 1,
@@ -32,7 +38,13 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     name: 'short-frame-keeps-old-epoch',
     source: 'rule L1',
     breaks: 'A short frame leaves out a new config epoch if the role is the same.',
-    edits: [{ file: 'cluster-bus/src/short/short-encoder.ts', find: 'if (a.configEpoch !== b.configEpoch || a.replicaOf !== b.replicaOf)', replace: 'if (a.replicaOf !== b.replicaOf)' }],
+    edits: [
+      {
+        file: 'cluster-bus/src/short/short-encoder.ts',
+        find: 'if (a.configEpoch !== b.configEpoch || a.replicaOf !== b.replicaOf)',
+        replace: 'if (a.replicaOf !== b.replicaOf)',
+      },
+    ],
     options: { ...operated(1000, 'bumpepoch'), faults: [], codec: true },
     foundBy: ['L1'],
     seedsMean: 1,
@@ -42,7 +54,13 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     name: 'short-frame-keeps-old-marks',
     source: 'rule A10: an answer says whether it extends the lease',
     breaks: 'A short frame leaves out message flags that have changed.',
-    edits: [{ file: 'cluster-bus/src/short/short-encoder.ts', find: 'a.messageFlags !== b.messageFlags ||', replace: '' }],
+    edits: [
+      {
+        file: 'cluster-bus/src/short/short-encoder.ts',
+        find: 'a.messageFlags !== b.messageFlags ||',
+        replace: '',
+      },
+    ],
     options: { ...REPLICATED, faults: WRITTEN.faults ?? [], codec: true },
     foundBy: ['A10'],
     seedsMean: 5,
@@ -52,7 +70,13 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     name: 'digest-without-members',
     source: 'rule L6',
     breaks: 'Nodes agree although they know different members, so they never gossip about them.',
-    edits: [{ file: 'gossip/src/state/view-digest.ts', find: 'idHashes[node] ||= hashOf(topology.idOf(node));', replace: '' }],
+    edits: [
+      {
+        file: 'gossip/src/state/view-digest.ts',
+        find: 'idHashes[node] ||= hashOf(topology.idOf(node));',
+        replace: '',
+      },
+    ],
     options: MEETING,
     foundBy: ['L6'],
     seedsMean: 1,
@@ -62,7 +86,13 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     name: 'digest-of-rows',
     source: 'rule B2',
     breaks: 'The digest depends on the order of the table, so equal tables do not agree.',
-    edits: [{ file: 'gossip/src/state/view-digest.ts', find: 'idHashes[node] ||= hashOf(topology.idOf(node));', replace: 'idHashes[node] ||= hashOf(topology.idOf(node), node);' }],
+    edits: [
+      {
+        file: 'gossip/src/state/view-digest.ts',
+        find: 'idHashes[node] ||= hashOf(topology.idOf(node));',
+        replace: 'idHashes[node] ||= hashOf(topology.idOf(node), node);',
+      },
+    ],
     options: MEETING,
     foundBy: ['B2'],
     seedsMean: 1,
@@ -72,7 +102,14 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     name: 'warning-is-report',
     source: 'rule A15: a report follows a whole node timeout',
     breaks: 'A warning of a late answer counts as a failure report.',
-    edits: [{ file: 'gossip/src/links/warnings.ts', find: 'context.warned.set(node, topology.pingSentMs(node));', replace: 'context.warned.set(node, topology.pingSentMs(node)); for (const voter of topology.nodes()) topology.addFailureReport(node, voter, context.nowMs);' }],
+    edits: [
+      {
+        file: 'gossip/src/links/warnings.ts',
+        find: 'context.warned.set(node, topology.pingSentMs(node));',
+        replace:
+          'context.warned.set(node, topology.pingSentMs(node)); for (const voter of topology.nodes()) topology.addFailureReport(node, voter, context.nowMs);',
+      },
+    ],
     options: CUT,
     foundBy: ['A15'],
     seedsMean: 1,
@@ -82,7 +119,13 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     name: 'lease-waits-for-turns',
     source: 'rule B3',
     breaks: 'A primary that lacks recent answers of a majority waits for its turns.',
-    edits: [{ file: 'gossip/src/links/turns.ts', find: 'answerAgeMs >= roundMs && this.#missing > 0', replace: 'false' }],
+    edits: [
+      {
+        file: 'gossip/src/links/turns.ts',
+        find: 'answerAgeMs >= roundMs && this.#missing > 0',
+        replace: 'false',
+      },
+    ],
     options: CALM,
     foundBy: ['B3'],
     seedsMean: 3,

@@ -17,7 +17,9 @@ it('the bench of the engine runs', async () => {
 });
 
 it('the bench of growth runs, and its cluster goes through all phases', async () => {
-  expect(await quickOutput(runScale)).toMatch(/forming.*\n.*resting.*\n.*moving.*\n.*joining.*\n.*losing.*\n.*returning/);
+  expect(await quickOutput(runScale)).toMatch(
+    /forming.*\n.*resting.*\n.*moving.*\n.*joining.*\n.*losing.*\n.*returning/,
+  );
 });
 
 /** Twice as many nodes, twice as long, four times the messages. */

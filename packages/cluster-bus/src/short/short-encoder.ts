@@ -59,11 +59,14 @@ export class ShortEncoder {
     const parts = this.#changedParts(message);
     const { header } = message;
     const ranges = parts & Part.slots ? header.slots.ranges() : NO_RANGES;
-    const bytes = encodeFrame(withoutKnownExtensions(message, parts), (type, _, bodyBytes, count) => {
-      const frame = newFrame(SHORT_MARK | type, headerBytes(parts, ranges) + bodyBytes);
-      writeParts(frame, parts, header, ranges, count);
-      return frame;
-    });
+    const bytes = encodeFrame(
+      withoutKnownExtensions(message, parts),
+      (type, _, bodyBytes, count) => {
+        const frame = newFrame(SHORT_MARK | type, headerBytes(parts, ranges) + bodyBytes);
+        writeParts(frame, parts, header, ranges, count);
+        return frame;
+      },
+    );
     this.#remember(message);
     return bytes;
   }
@@ -142,7 +145,8 @@ function headerBytes(parts: number, ranges: readonly SlotRange[]): number {
   if (parts & Part.offset) bytes += OFFSET_BYTES;
   if (parts & Part.state) bytes += STATE_BYTES;
   if (parts & Part.role) bytes += ROLE_BYTES;
-  if (parts & Part.slots) bytes += COUNT_BYTES + Math.min(ranges.length * RANGE_BYTES, BITMAP_BYTES);
+  if (parts & Part.slots)
+    bytes += COUNT_BYTES + Math.min(ranges.length * RANGE_BYTES, BITMAP_BYTES);
   if (parts & Part.sender) bytes += SENDER_BYTES;
   if (parts & Part.extensions) bytes += COUNT_BYTES;
   return bytes;

@@ -1,7 +1,12 @@
 // Hot path (per message). The links of the cluster bus: numbers them, decodes what arrives, and encodes what is sent.
 // A link uses short frames while the headers of both ends ask for them. The rules always see whole messages.
 
-import { BusDecodeError, type BusMessage, busMessageBytes, MessageFlag } from '@slotmesh/cluster-bus';
+import {
+  BusDecodeError,
+  type BusMessage,
+  busMessageBytes,
+  MessageFlag,
+} from '@slotmesh/cluster-bus';
 import { mayBeShort } from '@slotmesh/cluster-bus/internal';
 import type { LinkFacts, LinkId, NodeAddress } from '@slotmesh/topology';
 import { plainHost } from '../addresses/ip.ts';
@@ -164,7 +169,11 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     const { waitingBytes } = link;
     if (limit !== 0 && waitingBytes >= limit) {
       this.#free(link, `${waitingBytes} bytes wait, more than cluster-link-sendbuf-limit`);
-    } else if (limit === 0 && (link.lane?.waitingWeight ?? 0) > STUCK_WEIGHT_MAX && this.#isStuck(link)) {
+    } else if (
+      limit === 0 &&
+      (link.lane?.waitingWeight ?? 0) > STUCK_WEIGHT_MAX &&
+      this.#isStuck(link)
+    ) {
       this.#free(link, `${waitingBytes} bytes of published messages wait, and the node takes none`);
     }
   }
@@ -294,7 +303,8 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     const traffic = this.byteCounts.of(message);
     if (traffic !== null) traffic.received += link.decoder.frameBytes ?? busMessageBytes(message);
     const { header } = message;
-    if (header !== null) link.readsShortFrames = (header.messageFlags & MessageFlag.shortFrames) !== 0;
+    if (header !== null)
+      link.readsShortFrames = (header.messageFlags & MessageFlag.shortFrames) !== 0;
     if (this.dropFilter === DROP_NONE || !this.#isDropped(message)) {
       this.#parts.input({ kind: 'message', link: link.id, message });
       return true;

@@ -25,7 +25,9 @@ export function needsWarning(context: GossipContext, node: NodeIndex): boolean {
   if (!options.shortMessages || sentMs === 0 || warned.get(node) === sentMs) return false;
   const silentMs = nowMs - Math.max(sentMs, topology.dataReceivedMs(node));
   if (silentMs < Math.max(options.nodeTimeoutMs / LATE_DIVISOR, LATE_MS_MIN)) return false;
-  return !topology.isPfail(node) && !topology.isFail(node) && links.isUp(topology.outboundLink(node));
+  return (
+    !topology.isPfail(node) && !topology.isFail(node) && links.isUp(topology.outboundLink(node))
+  );
 }
 
 /** Warns all members with short messages. */

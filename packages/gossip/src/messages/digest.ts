@@ -24,7 +24,8 @@ export function noteDigest(
   sender: NodeIndex,
   { header, extensions }: PingMessage,
 ): void {
-  const isOn = options.shortMessages === true && (header.messageFlags & MessageFlag.shortFrames) !== 0;
+  const isOn =
+    options.shortMessages === true && (header.messageFlags & MessageFlag.shortFrames) !== 0;
   agreements.note(sender, isOn, isOn ? digestIn(extensions) : null);
 }
 

@@ -151,7 +151,8 @@ export function extensionsFor(
   if (blacklist.size > 0) return [...commonExtensions(context, receiver), digestExtension(digest)];
   const [labels, shardId] = [topology.labelsOf(topology.self), topology.shardIdOf(topology.self)];
   const last = context.lastExtensions;
-  if (last?.digest === digest && last.labels === labels && last.shardId === shardId) return last.all;
+  if (last?.digest === digest && last.labels === labels && last.shardId === shardId)
+    return last.all;
   const all = [...commonExtensions(context, receiver), digestExtension(digest)];
   context.lastExtensions = { digest, labels, shardId, all };
   return all;

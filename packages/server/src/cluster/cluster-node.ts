@@ -2,16 +2,16 @@
 // kept, and the questions that commands ask of them. Everything that happens in one turn is one batch of the rules.
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
-import {
-  type ClusterBus,
-  type ClusterInput,
-  type ElectionPolicy,
-  type LocalFacts,
-  type OperatorCommand,
-  type OperatorOutcome,
-  type RoleEffect,
-  type Route,
-  type RouteRequest,
+import type {
+  ClusterBus,
+  ClusterInput,
+  ElectionPolicy,
+  LocalFacts,
+  OperatorCommand,
+  OperatorOutcome,
+  RoleEffect,
+  Route,
+  RouteRequest,
 } from '@slotmesh/cluster-core';
 import { ClusterCore, type Probe } from '@slotmesh/cluster-core/internal';
 import type { DefinitionsPort, Session } from '@slotmesh/commands';

@@ -25,7 +25,10 @@ it('saves a small table at each change, and a large one after a pause', () => {
 it.each<[string, (topology: Topology) => void]>([
   ['slots', (topology) => topology.assignSlots(SlotSet.of(1), topology.self)],
   ['config epoch', (topology) => topology.setConfigEpoch(topology.self, 9)],
-  ['primary', (topology) => topology.setReplicaOf(topology.self, topology.find('1'.padStart(40, '0')))],
+  [
+    'primary',
+    (topology) => topology.setReplicaOf(topology.self, topology.find('1'.padStart(40, '0'))),
+  ],
 ])('saves a large table at once for a change of the own %s', (_, change) => {
   const { topology, pace } = savedTable(500);
   change(topology);

@@ -34,7 +34,9 @@ const upTo = (count: number) => [...Array(count).keys()];
 
 describe('an idle cluster', () => {
   it('sends heartbeats of 16 bytes, about half as many', () => {
-    const [short, full] = ['', FULL].map((config) => idleTraffic(cluster(24, 24, config), upTo(24)));
+    const [short, full] = ['', FULL].map((config) =>
+      idleTraffic(cluster(24, 24, config), upTo(24)),
+    );
     expect(short.bytes).toBe(16 * short.messages);
     expect(short.messages / full.messages).toBeLessThan(0.55);
   });
@@ -122,20 +124,21 @@ describe('published messages', () => {
       decoder.push(chunk);
       while (decoder.next() !== undefined) received.count++;
     };
-    machines.open(i, { onData, onClosed: () => undefined }).write(encodeCommand(['SUBSCRIBE', 'news']));
+    machines
+      .open(i, { onData, onClosed: () => undefined })
+      .write(encodeCommand(['SUBSCRIBE', 'news']));
     machines.time.advance(10);
     return received;
   }
 
   /** Publishes through a pipeline without end. */
-  function flood(machines: Machines, i: number, message: string): { count: number; stop(): void } {
+  function flood(machines: Machines, i: number, message: string): { count: number; isOver: boolean } {
     const client = machines.client(i);
-    let isOver = false;
-    const state = { count: 0, stop: () => void (isOver = true) };
+    const state = { count: 0, isOver: false };
     const send = (): void =>
       client.send(['PUBLISH', 'news', message], () => {
         state.count++;
-        if (!isOver) send();
+        if (!state.isOver) send();
       });
     for (let k = 0; k < 10; k++) send();
     return state;
@@ -160,7 +163,7 @@ describe('published messages', () => {
       expect(machines.call(0, 'SET b 1')).toBe('OK');
       expect(machines.server(0).cluster?.linkBytes).toBeLessThan(6e6);
     }
-    published.stop();
+    published.isOver = true;
     machines.time.advance(3 * NODE_TIMEOUT_MS);
     expect(published.count).toBeGreaterThan(500);
     expect(received.count).toBe(published.count);
@@ -173,7 +176,7 @@ describe('published messages', () => {
     const published = flood(machines, 0, 'x'.repeat(500_000));
     const isFreed = () => machines.log(0).some((line) => line.includes('the node takes none'));
     expect(machines.time.advanceUntil(isFreed, 5000)).toBe(true);
-    published.stop();
+    published.isOver = true;
     machines.process(2).resume();
     machines.time.advance(2000);
     expect(published.count).toBeGreaterThan(130);

@@ -26,7 +26,9 @@ export const SHORT_MESSAGE_RULES: readonly Invariant[] = [
               const row = node.topology.find(other.id);
               return other !== node && row !== NO_NODE && !node.core.agreesWith(row);
             });
-            return differing ? `node ${node.index} does not agree with node ${differing.index}` : null;
+            return differing
+              ? `node ${node.index} does not agree with node ${differing.index}`
+              : null;
           });
         },
       };
