@@ -42,6 +42,7 @@ const rule = <V>(kind: Kind<V>, make: (value: V) => WorldChange['rules']): Setti
 export const WORLD_SETTINGS: Readonly<Record<string, Setting<WorldChange>>> = {
   timeout: rule(MS, (nodeTimeoutMs) => ({ nodeTimeoutMs })),
   lease: rule(SWITCH, (lease) => ({ lease })),
+  short: rule(SWITCH, (shortMessages) => ({ shortMessages })),
   coverage: rule(SWITCH, (requireFullCoverage) => ({ requireFullCoverage })),
   ban: rule(MS, (ms) => ({ blacklistTtlS: ms / 1000 })),
   election: rule(oneOf('redis', 'valkey9'), (electionStrategy) => ({ electionStrategy })),
