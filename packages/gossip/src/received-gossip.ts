@@ -27,8 +27,10 @@ export function mergeGossip(
     const entry = entries[i];
     const guess = rows[i] as NodeIndex;
     const node = guess === NO_NODE ? topology.find(entry.node) : guess;
-    if (isWarning(context, sender, entry)) onWarning(context, node);
-    else if (node === NO_NODE) addGossipedNode(context, entry);
+    if (isWarning(context, sender, entry)) {
+      if (node !== NO_NODE) noteHealth(context, node, sender, false);
+      onWarning(context, node);
+    } else if (node === NO_NODE) addGossipedNode(context, entry);
     else if (node === topology.self) onEntryAboutSelf(context, sender, entry);
     else if (node === sender) onEntryOfSender(context, sender, entry);
     else mergeEntry(context, sender, node, entry);

@@ -47,7 +47,7 @@ export function warnOf(context: GossipContext, late: readonly NodeIndex[]): void
   }
 }
 
-/** Such an entry says nothing else about its node. */
+/** The sender does not suspect the node of such an entry yet. */
 export function isWarning(context: GossipContext, sender: NodeIndex, entry: GossipEntry): boolean {
   return (entry.flags & LATE_FLAG) !== 0 && context.agreements.readsDigests(sender);
 }

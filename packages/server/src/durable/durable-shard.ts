@@ -299,8 +299,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
           effect.to,
           MESSAGE_TYPE,
           new TextEncoder().encode(formatMessage(effect.message)),
-          // A primary may be unable to serve just because it can open no links.
-          effect.message.kind === 'resign',
+          // A primary may be unable to serve just because it can open no links, or gets none. It has to resign under the newest record.
+          effect.message.kind === 'resign' || effect.message.kind === 'tell',
         );
         break;
       case 'persist':
