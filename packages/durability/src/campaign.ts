@@ -50,6 +50,12 @@ export class Campaign {
     return records.length === 0 ? undefined : records.some((record) => qualifies(record, copy));
   }
 
+  /** Whether a quorum has answered, and no term can begin from a record that is still `starting`. */
+  isPastStart(chosen: ShardRecord): boolean {
+    const records = recoverable(chosen, this.#answers);
+    return records.length > 0 && records.every(({ phase }) => phase !== 'starting');
+  }
+
   /** Whether a keeper has a record that promises nothing. Its leader may answer without asking any member. */
   get hasSeenModeOff(): boolean {
     return [...this.#answers.values()].some(({ accepted }) => accepted.phase === 'off');

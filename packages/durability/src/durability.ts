@@ -446,6 +446,18 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     return this.holdsReplies ? 'candidate' : 'member';
   }
 
+  /**
+   * Whether this node may lead; null while any primary may. A primary can fail before it has announced that the mode is on. Its
+   * replicas then learn from the keepers that only a member can succeed it. @internal
+   */
+  get isMember(): boolean | null {
+    const { record } = this;
+    if (record === null) return null;
+    const isOn =
+      record.phase === 'on' || (!this.holdsReplies && this.#campaign?.isPastStart(record));
+    return isOn ? this.role !== 'outsider' : null;
+  }
+
   /** This node must not take data from a leader with a lower term: it may have writes that were released later. */
   get termMin(): number {
     const register = this.registers.get(this.record?.shard ?? '');

@@ -1,4 +1,4 @@
-// How the primary `a` wins a term.
+// How the primary `a` wins a term, and what a replica learns from the keepers.
 
 import { expect, it } from 'vitest';
 import { RETRY_MS } from '../src/limits.ts';
@@ -79,4 +79,32 @@ it('does not vouch for a replica that the keepers have dropped without its knowl
   for (const keeper of 'bc')
     a.answer(keeper, { accepted: recordOf({ version: 1, members: 'ab' }) });
   expect([a.machine.vouchesFor(b), a.machine.vouchesFor(c)]).toEqual([true, false]);
+});
+
+it.each([
+  ['b', true],
+  ['c', false],
+])(
+  'tells the replica %s from the keepers whether it may succeed, when `on` was never announced',
+  (name, isMember) => {
+    const replica = new Driver(name, {
+      records: [recordOf({ phase: 'starting', members: 'ab', keepers: 'ade' })],
+      facts: { isPrimaryFailing: () => true },
+    });
+    const accepted = recordOf({ version: 1, members: 'ab', keepers: 'ade' });
+    replica.answer('a', { accepted });
+    expect(replica.machine.isMember).toBeNull();
+    replica.answer('d', { accepted });
+    expect(replica.machine.isMember).toBe(isMember);
+  },
+);
+
+it('lets any replica succeed while a term can still begin from `starting`', () => {
+  const c = new Driver('c', {
+    records: [recordOf({ phase: 'starting', members: 'ab' })],
+    facts: { isPrimaryFailing: () => true },
+  });
+  c.answer('b');
+  c.answer('a', { accepted: recordOf({ version: 1, members: 'ab' }) });
+  expect(c.machine.isMember).toBeNull();
 });

@@ -13,13 +13,4 @@ export interface OpenFinding {
   readonly known: string;
 }
 
-export const OPEN_FINDINGS: readonly OpenFinding[] = [
-  {
-    seed: 98_000_361,
-    settings: { judge: 'durable', singleShard: true },
-    invariant: 'N4',
-    known:
-      'The primary and a replica lose their power when only they have accepted that the mode is on. That replica is elected, and may not ' +
-      'lead. The third node has all data, but knows the mode only as starting, so it does not stand. No write is lost',
-  },
-];
+export const OPEN_FINDINGS: readonly OpenFinding[] = [];

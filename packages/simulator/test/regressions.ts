@@ -138,6 +138,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'clients', configured: true },
     what: 'C2: a compiled script kept the whole memory budget after its end, so WATCH was refused',
   },
+  {
+    seed: 98_000_361,
+    settings: { judge: 'durable', singleShard: true },
+    what: 'N4: a member knew the mode only as starting, so it did not stand after an outsider had been elected',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */

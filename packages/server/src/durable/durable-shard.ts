@@ -379,7 +379,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   }
 
   get isMember(): boolean | null {
-    return this.machine.record?.phase === 'on' ? this.machine.role !== 'outsider' : null;
+    return this.machine.isMember;
   }
 
   commitOf(name: string, slots: SlotSet): SlotCommit | undefined {
