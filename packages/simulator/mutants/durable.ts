@@ -535,6 +535,28 @@ const ROWS: readonly Row[] = [
     foundBy: ['N1'],
     seedsMean: 1,
   },
+  {
+    name: 'empty-primary-splits-shard',
+    breaks: 'A single shard refuses commands across slots while it knows a primary without slots.',
+    edits: [
+      {
+        file: 'server/src/single-shard/single-shard.ts',
+        find: 'const isOneShard = isClosed &&',
+        replace:
+          'const isOneShard = [...topology.nodes()].filter((node) => topology.isPrimary(node)).length === 1 && isClosed &&',
+      },
+    ],
+    options: {
+      ...runs(),
+      singleShard: true,
+      nodes: 3,
+      voters: 1,
+      faultyMs: 3000,
+      operators: { actions: ['add-node', 'create'], everyMs: 500, stepMs: 50, interruption: 0 },
+    },
+    foundBy: ['N1'],
+    seedsMean: 2,
+  },
 ];
 
 export const DURABLE: readonly Mutant[] = ROWS.map((row) => ({

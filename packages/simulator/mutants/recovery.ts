@@ -23,6 +23,16 @@ export const RECOVERY: readonly Mutant[] = [
     seedsMax: 20,
   },
   {
+    name: 'older-append-file-is-a-restore',
+    source: 'rule V1',
+    breaks: 'After a clean stop, a primary takes any older or missing file for a restore.',
+    edits: [{ file: GUARD, find: 'isFromRdb && hasStopped &&', replace: 'hasStopped &&' }],
+    options: { ...VOLUMES, judge: 'disk' },
+    foundBy: ['V1'],
+    seedsMean: 5,
+    seedsMax: 40,
+  },
+  {
     name: 'reset-node-adopts-slots',
     source: 'found by the simulator; redis-server does so',
     breaks: 'A node that was reset takes the slots of the keys in its old RDB file.',

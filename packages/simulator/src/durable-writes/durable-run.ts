@@ -3,7 +3,7 @@
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { keepAlive, PROXY, startProxy } from '../applications/proxy.ts';
 import { countUp } from '../collections.ts';
-import { damageVolume, VOLUME } from '../faults/volumes.ts';
+import { damageVolume } from '../faults/volumes.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { stateOf } from '../judge/key-state.ts';
 import { wordsOf } from '../judge/node-calls.ts';
@@ -122,8 +122,9 @@ export class DurableRun {
           : 'the single-shard mode does not start',
       );
     }
-    if (world.options.durable) yield this.#untilOn();
-    else for (const slot of this.#slots) world.history.guarantees.begin(slot, 0);
+    if (world.options.durable) {
+      yield this.#eventually('N4', () => (turnOn(world) ? null : 'the mode does not start'));
+    } else for (const slot of this.#slots) world.history.guarantees.begin(slot, 0);
   }
 
   start(): void {
@@ -199,12 +200,7 @@ export class DurableRun {
     this.#judge();
     // A member with an older volume lacks writes until the others have noticed that.
     this.#witnesses.clear();
-    if (!world.options.durable) return;
-    // An operator may have left the mode off. An older RDB file at a primary that has stopped cleanly then counts as a restore.
-    const needsMode =
-      !world.options.appendfsync && world.options.faults.some(({ name }) => name === VOLUME.name);
-    if (needsMode && !turnOn(world)) yield this.#untilOn();
-    yield* damageVolume(phases, this.#slots[0]);
+    if (world.options.durable) yield* damageVolume(phases, this.#slots[0]);
   }
 
   // ---- safety
@@ -369,10 +365,6 @@ export class DurableRun {
       return `node ${node.index} (${role}, stall: ${stall?.cause}) takes no write to slot ${slot}`;
     };
     yield { rule, withinMs, ask };
-  }
-
-  #untilOn(): Wait {
-    return this.#eventually('N4', () => (turnOn(this.#world) ? null : 'the mode does not start'));
   }
 
   get #healingBoundMs(): number {

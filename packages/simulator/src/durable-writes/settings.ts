@@ -111,10 +111,7 @@ export function forDurable(
     ...(hasMoves ? [MOVE_SLOTS.name] : []),
     ...(draw('tool').chance(TOOL_CHANCE) ? [TOOL.name] : []),
     ...(dice.chance(0.4) ? some('other actions', others, 1, 3) : []),
-  ]
-    .filter((name) => !isLasting || MILD_ACTIONS.includes(name))
-    // The run ends by merging a created cluster with the first, which gives that several shards.
-    .filter((name) => !singleShard || name !== 'create');
+  ].filter((name) => !isLasting || MILD_ACTIONS.includes(name));
   const meanMs = dice.logarithmic(0.3, 20);
   const appendfsync = dice.pick([
     undefined,

@@ -25,6 +25,7 @@ import {
 } from './data-types.ts';
 import { describe, KeyHistory, type Sending } from './key-history.ts';
 import { claimants, primaryOf } from './shards.ts';
+import { SplitTables } from './split-tables.ts';
 
 const CLIENTS = 4;
 const READ_CHANCE = 0.35;
@@ -71,12 +72,18 @@ export class Traffic {
   readonly #owners = new Map<number, Place>();
   /** The writes of logs, by their values. */
   readonly #traces = new Map<string, readonly [KeyHistory, Sending]>();
+  /** Null unless the cluster is a single shard. */
+  readonly #splits: SplitTables | null;
   #values = 0;
 
   constructor(parts: TrafficParts) {
     this.#parts = parts;
     this.#dice = parts.world.dice('traffic');
     this.#connect = clientMachine(parts.world);
+    this.#splits = parts.world.options.singleShard
+      ? new SplitTables(parts.world, parts.proxy)
+      : null;
+    if (this.#splits !== null) parts.world.observe(this.#splits);
   }
 
   /** One client sends an operation, or a few in a pipeline. */
@@ -221,6 +228,7 @@ export class Traffic {
     const { world } = this.#parts;
     const sending = history.sent(operation, `to ${place.host} at ${world.nowMs} ms`);
     const waiting = { line, sending };
+    const sentMs = world.nowMs;
     this.waiting.add(waiting);
     if (operation.trace !== undefined) this.#traces.set(operation.trace, [history, sending]);
     world.exchanged(null, 'sent', () => `to ${place.host}: ${describe(operation)}`);
@@ -230,9 +238,12 @@ export class Traffic {
       world.exchanged(null, 'received', () => {
         return `${describe(operation)}, sent ${sending.route}: ${replies?.map(textOf) ?? 'nothing'}`;
       });
-      const outcome = this.#record(history, sending, reply);
+      const outcome = this.#record(history, sending, reply, () =>
+        this.#isExcused(reply, place, sentMs),
+      );
       countUp(this.outcomes, history.isJudged ? outcome : 'not promised');
       const isServed = outcome === 'acknowledged' || outcome === 'read';
+      if (isServed && history.type === LOGS) this.#splits?.crossed(place, sentMs);
       const owner = isServed ? place : redirectionIn(replies ?? [])?.place;
       if (owner === undefined) this.#owners.delete(history.slot);
       else if (place !== this.#parts.proxy) this.#owners.set(history.slot, owner);
@@ -241,21 +252,29 @@ export class Traffic {
     return waiting;
   }
 
-  /** A single shard refuses to cross slots while another node claims some, which only ADDSLOTS can cause. */
-  #refuses(reply: Reply): boolean {
-    if (!(reply instanceof ReplyError)) return false;
-    const mayBeSplit = this.#parts.world.history.commands.has('addSlots');
-    return REFUSES.test(reply.message) || (mayBeSplit && reply.message.startsWith('CROSSSLOT '));
+  /** A single shard serves commands across slots, except while a table is split. */
+  #isExcused(reply: Reply | undefined, place: Place, sentMs: number): boolean {
+    const isCrossSlot = reply instanceof ReplyError && reply.message.startsWith('CROSSSLOT ');
+    if (!isCrossSlot || !this.#splits?.mayHaveMet(place, sentMs)) return false;
+    this.#parts.world.history.tally.excuse('N1', 'split-shard');
+    return true;
   }
 
-  #record(history: KeyHistory, sending: Sending, reply: Reply | undefined) {
+  #record(
+    history: KeyHistory,
+    sending: Sending,
+    reply: Reply | undefined,
+    isExcused: () => boolean,
+  ) {
     const { operation } = sending;
     if (reply === undefined || isInDoubt(reply)) {
       history.abandoned(sending);
       return 'unknown';
     }
     const isAnnounced = Number.isFinite(sending.endedAt);
-    if (!isAnnounced && (isRefusal(reply) || this.#refuses(reply))) {
+    const isRefused =
+      isRefusal(reply) || (reply instanceof ReplyError && REFUSES.test(reply.message));
+    if (!isAnnounced && (isRefused || isExcused())) {
       history.refused(sending);
       return 'refused';
     }

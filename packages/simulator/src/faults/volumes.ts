@@ -1,8 +1,8 @@
 // A node comes back with a volume that is lost, shortened or older, while another node of its shard has an intact copy.
 //
 // Nodes can only compare the copies that they reach, so such a fault amid others could cost writes with no node to blame. Therefore it has
-// two parts. During the faults it only makes backups, which get many histories old. The damage follows in the cluster at rest, and no
-// exemption applies to it: the shard has to serve again by itself, with every write, on all its nodes.
+// two parts. During the faults it only makes backups, which get many histories old. The damage follows in the cluster at rest.
+// The shard has to serve again by itself, with every write, on all its nodes. The only exemption is the manual's procedure for a restore.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { latin1 } from '@slotmesh/resp';
@@ -90,6 +90,9 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
   },
 };
 
+/** Without an append-only file, these replace the RDB file and leave nodes.conf alone. */
+const OLDER_RDB_FILES = ['gets older data', 'gets much older data', 'gets a shortened file'];
+
 /** The last phase of a run with the fault {@link VOLUME}. It strikes the shard of this slot, if that has a replica. */
 export function* damageVolume(phases: Phases, slot: number): Story {
   const world = phases.world as ClusterWorld;
@@ -125,6 +128,7 @@ class VolumeDrill {
     yield* this.#write();
     const victim = dice.chance(0.7) ? this.#primary : dice.pick(this.#shard);
     const recent = backUp(victim);
+    const recentLength = this.#length;
     if (dice.chance(0.3)) yield* this.#restart(victim);
     yield* this.#write();
     const backups = (BACKUPS.get(world) ?? []).filter(({ id }) => id === victim.id);
@@ -133,15 +137,34 @@ class VolumeDrill {
     const others = dice.chance(0.75) ? this.#shard.filter((node) => node !== victim) : [];
     const isLate = dice.chance(0.4);
     world.note('drill', `${victim.index} ${what}; ${namesOf(others) || 'no others'} restart`);
-    yield* this.#stop([victim, ...others], dice.chance(0.5));
+    const mayRestore =
+      OLDER_RDB_FILES.includes(what) && others.length > 0 && this.#takesRestores(victim);
+    const hasCrashed = yield* this.#stop([victim, ...others], dice.chance(0.5));
     damage(recent, earlier, dice, world);
     victim.start();
     for (const node of others) {
       const delayMs = timeouts(world, dice, 0.01, 0.5);
       world.after(delayMs + (isLate ? LATE_TIMEOUTS * this.#timeoutMs : 0), () => node.start());
     }
+    if (mayRestore && !hasCrashed)
+      yield* this.#restore(what === 'gets much older data' ? 0 : recentLength);
     yield this.#eventually(() => this.#gap());
     yield* this.#write();
+  }
+
+  /** Whether a node takes an older RDB file for an operator's restore, after a clean stop of its shard. */
+  #takesRestores(node: SimulatedNode): boolean {
+    const isDurable = (node.server.cluster?.durable?.isMember ?? null) !== null;
+    return node === this.#primary && !isDurable && this.#world.options.appendfsync === undefined;
+  }
+
+  /** The shard may go back to the backup, which has at least this length, and no further. */
+  *#restore(lengthMin: number): Story {
+    const acknowledged = this.#length;
+    this.#length = lengthMin;
+    yield this.#eventually(() => this.#gap());
+    this.#length = this.#lengthAt(this.#primary);
+    if (this.#length < acknowledged) this.#world.history.tally.excuse('V1', 'restored-file');
   }
 
   get #timeoutMs(): number {
@@ -153,8 +176,8 @@ class VolumeDrill {
     return this.#world.nodes.find((node) => node.isUp && owns(node, this.#slot)) ?? this.#shard[0];
   }
 
-  /** With durable writes, only `appendfsync always` keeps a node a member over a crash. */
-  *#stop(nodes: readonly SimulatedNode[], wantsCrash: boolean): Story {
+  /** With durable writes, only `appendfsync always` keeps a node a member over a crash. Returns whether the nodes have crashed. */
+  *#stop(nodes: readonly SimulatedNode[], wantsCrash: boolean): Story<boolean> {
     const { durable, appendfsync } = this.#world.options;
     const crashes = wantsCrash && (!durable || appendfsync === 'always');
     for (const node of nodes) if (crashes) node.stop('killed', this.#dice);
@@ -163,6 +186,7 @@ class VolumeDrill {
       for (const node of running) node.shutDown(this.#dice, false, appendfsync ? 'nosave' : 'save');
       return running.length === 0 ? null : `${namesOf(running)} do not stop`;
     });
+    return crashes;
   }
 
   /** A restart begins another replication history, and often causes a failover. */
@@ -205,12 +229,16 @@ class VolumeDrill {
       if (!isLinked || durable?.isMember === false || memberCount < this.#shard.length) {
         return `node ${node.index} has not joined its shard`;
       }
-      const [database] = node.server.keyspace.databases;
-      const isFound = database.find(this.#slot, bytesOf(this.#key), 0, this.#key.length, 0);
-      const length = isFound ? database.foundEnd - database.foundStart : 0;
+      const length = this.#lengthAt(node);
       if (length < this.#length) return `node ${node.index} has ${length} of ${this.#length} bytes`;
     }
     return null;
+  }
+
+  #lengthAt(node: SimulatedNode): number {
+    const [database] = node.server.keyspace.databases;
+    const isFound = database.find(this.#slot, bytesOf(this.#key), 0, this.#key.length, 0);
+    return isFound ? database.foundEnd - database.foundStart : 0;
   }
 
   #eventually(ask: () => Verdict): Wait {

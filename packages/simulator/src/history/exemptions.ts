@@ -39,6 +39,8 @@ export const EXCUSED_RULES = {
   'unsettled-replica': 'P8',
   'unheard-replica': 'P9',
   'stray-keys': 'Q9',
+  'split-shard': 'N1',
+  'restored-file': 'V1',
 } as const;
 
 export type ExemptionName = keyof typeof EXCUSED_RULES;

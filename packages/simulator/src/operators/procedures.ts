@@ -68,13 +68,15 @@ export const PROCEDURES: readonly OperatorAction[] = [
     weight: 1,
     *run(context) {
       const { world } = context;
-      if (world.nodes.length + NEW_PRIMARIES > NODES_MAX) return;
+      // All nodes of such a run have `slotmesh-single-shard yes`, so the second cluster is a single shard too.
+      const count = world.options.singleShard ? 1 : NEW_PRIMARIES;
+      if (world.nodes.length + count > NODES_MAX) return;
       const nodes: SimNode[] = [];
-      while (nodes.length < NEW_PRIMARIES) {
+      while (nodes.length < count) {
         nodes.push(startNode(world));
         yield `${nodes[nodes.length - 1].index} is started`;
       }
-      const shares = slotShares(NEW_PRIMARIES);
+      const shares = slotShares(count);
       for (const [i, node] of nodes.entries()) {
         if (!isLive(node)) return;
         yield order(node, { kind: 'addSlots', slots: [...shares[i]] });
