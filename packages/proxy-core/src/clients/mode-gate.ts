@@ -9,6 +9,7 @@ import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { NO_KEYS, SEVERAL_SLOTS } from '@slotmesh/router';
 import type { CommandRule } from '../commands/rule.ts';
+import { findCall } from '../protocol/whole-keyspace.ts';
 import type { Task } from '../runtime/task.ts';
 import { UNKNOWN_MODE } from '../single-shard/mode.ts';
 import type { CommandClient } from './command-client.ts';
@@ -21,6 +22,8 @@ const WITHOUT_KEYS: ReadonlySet<CommandRule['kind']> = new Set([
   'subscription',
   'refused',
 ]);
+
+const WHOLE_DATABASE_COMMANDS: readonly string[] = ['flushdb', 'swapdb'];
 
 export class ModeGate {
   readonly #client: CommandClient;
@@ -65,7 +68,8 @@ export class ModeGate {
       return mayRun ? null : this.#await(proxy.modes.untilKnown());
     }
     if (this.#mayHavePrefixedKeys) {
-      const isAtRisk = database === 0 ? this.#leavesDatabase0(command) : usesKeys(command, rule);
+      const isAtRisk =
+        database === 0 ? this.#leavesDatabase0(args, command) : usesKeys(command, rule);
       if (isAtRisk) return proxy.prefixedKeys.check();
     }
     // The arguments of an emulated database have their prefixes already.
@@ -94,10 +98,14 @@ export class ModeGate {
     return false;
   }
 
-  #leavesDatabase0(command: Command | null): boolean {
+  #leavesDatabase0(args: Arguments, command: Command | null): boolean {
     const name = command?.fullName;
     if (name === 'select') return this.#transactions.isOpen;
-    return name === 'flushdb' || name === 'swapdb';
+    if (name === undefined || !command?.accepts(args.count)) return false;
+    // The proxy has no text for EVALSHA and FCALL, so it looks at a script when that is loaded.
+    const isLoad = name === 'script|load' || name === 'function|load';
+    if (!isLoad && name !== 'eval') return WHOLE_DATABASE_COMMANDS.includes(name);
+    return findCall(args, isLoad ? args.count - 1 : 1, WHOLE_DATABASE_COMMANDS) !== null;
   }
 
   *#confirm(inputCount: number): Task<string | null> {

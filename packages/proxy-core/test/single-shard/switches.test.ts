@@ -89,6 +89,11 @@ it('refuses to hide or flush the keys of emulated databases, until the script of
     'zero',
   ]);
   expect(last(other, 'MULTI', 'FLUSHDB', 'EXEC')).toMatch(/^-EXECABORT /);
+  const flush = "return redis.call('flushdb')";
+  const library = `#!lua name=lib\nredis.register_function('flush', function() ${flush} end)`;
+  expect(other.call('EVAL', flush, '0')).toMatchObject({ message: HAS_PREFIX });
+  expect(other.call('SCRIPT', 'LOAD', flush)).toMatchObject({ message: HAS_PREFIX });
+  expect(other.call('FUNCTION', 'LOAD', 'REPLACE', library)).toMatchObject({ message: HAS_PREFIX });
 
   const settings = { crossSlot: true, keepPrefixes: true };
   const keeping = scene.connect(scene.cluster.startProxy({ settings }));
@@ -100,6 +105,7 @@ it('refuses to hide or flush the keys of emulated databases, until the script of
   for (const client of [cache, plain]) expect(last(client, 'GET a')).toBe('one');
   expect(cache.call('TTL', 'a')).toBeGreaterThan(900);
   expect(last(other, 'KEYS *')).toEqual(['a']);
+  expect(other.call('EVAL', flush, '0')).toBe('OK');
 });
 
 it('notices a prefixed key that it has stored after the switch, before its next poll', () => {
