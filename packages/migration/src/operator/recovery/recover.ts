@@ -40,8 +40,9 @@ export function* recover(
   const { cluster } = run;
   const nodes = yield* survey(cluster);
   const views = nodes.filter(isLive).map(({ report }) => report.view);
-  if (views.length > 0 && (knowNoCluster(views) || haveLostTable(views)))
-    refuseNoCluster(nodes[0].name);
+  // Without any answer all slots would look lost.
+  if (views.length === 0) refuse(`${nodes[0].name} does not answer: ${nodes[0].silence}`);
+  if (knowNoCluster(views) || haveLostTable(views)) refuseNoCluster(nodes[0].name);
   const [kept, discarded]: string[][] = [[], []];
   for (const name of discard)
     discarded.push((yield* findNode(cluster, nodes, name, 'node', false)).id);
