@@ -557,6 +557,29 @@ const ROWS: readonly Row[] = [
     foundBy: ['N1'],
     seedsMean: 2,
   },
+  {
+    name: 'replica-refuses-to-cross',
+    breaks:
+      'A replica of a single shard answers a command across slots with CROSSSLOT, and not with MOVED.',
+    edits: [
+      {
+        file: 'commands/src/engine/gate.ts',
+        find: 'request.crossSlot && cluster.singleShard?.isOn',
+        replace:
+          'request.crossSlot && cluster.singleShard?.isOn && !this.#server.availability.isReplica',
+      },
+    ],
+    options: {
+      ...runs(),
+      singleShard: true,
+      nodes: 3,
+      voters: 1,
+      faultyMs: 3000,
+      operators: { actions: ['failover'], everyMs: 500, stepMs: 50, interruption: 0 },
+    },
+    foundBy: ['N1'],
+    seedsMean: 2,
+  },
 ];
 
 export const DURABLE: readonly Mutant[] = ROWS.map((row) => ({

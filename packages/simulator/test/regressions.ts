@@ -143,6 +143,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'durable', singleShard: true },
     what: 'N4: a member knew the mode only as starting, so it did not stand after an outsider had been elected',
   },
+  {
+    seed: 110_000_200,
+    settings: { judge: 'durable', singleShard: true },
+    what: 'N14: the only node stopped answering during the survey, and recover planned to give up all slots',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
@@ -226,6 +231,16 @@ const FALSE_ALARMS: readonly Regression[] = [
     seed: 85_000_122,
     settings: { judge: 'durable', configured: true },
     what: 'A6: a member followed its leader and replaced it between two scans of its table',
+  },
+  {
+    seed: 110_000_228,
+    settings: { judge: 'durable', singleShard: true },
+    what: 'A19: a link of the bus to a forged address reached a port for clients, and counted as the link to the primary',
+  },
+  {
+    seed: 110_000_407,
+    settings: { judge: 'durable', singleShard: true },
+    what: 'N1: a new node answered CROSSSLOT before it had learned the single-shard mode',
   },
 ];
 

@@ -1,15 +1,37 @@
-// A node of a single shard refuses commands across slots while its table does not give all slots to one primary. Operators cause that
-// with ADDSLOTS at a node that has left the cluster. This file keeps the scope of the exemption `split-shard`.
+// When a node of a single shard may answer CROSSSLOT: the scopes of two exemptions.
+//
+// - `split-shard`: its table does not give all slots to one primary. Operators cause that with ADDSLOTS at a node that has left.
+// - `unknown-mode`: it is new, and has not learned the mode on the bus yet.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { isSamePlace } from '../tables.ts';
+import { isSamePlace, ownSlots } from '../tables.ts';
 import type { Observer, Place, SimNode, World } from '../world/contract.ts';
 
-export class SplitTables implements Observer {
+/** For each node, until when it has met a condition. */
+class Spells {
+  readonly #holds: (node: SimNode) => boolean;
+  /** Infinity while it does. */
+  readonly #untilMs = new Map<SimNode, number>();
+
+  constructor(holds: (node: SimNode) => boolean) {
+    this.#holds = holds;
+  }
+
+  look(node: SimNode, nowMs: number): void {
+    if (this.#holds(node)) this.#untilMs.set(node, Number.POSITIVE_INFINITY);
+    else if (this.#untilMs.get(node) === Number.POSITIVE_INFINITY) this.#untilMs.set(node, nowMs);
+  }
+
+  nodesSince(sinceMs: number): SimNode[] {
+    return [...this.#untilMs].filter(([, untilMs]) => untilMs >= sinceMs).map(([node]) => node);
+  }
+}
+
+export class CrossSlotRefusals implements Observer {
   readonly #world: World;
   readonly #proxy: Place | null;
-  /** When the table of a node was last split. Infinity while it is. */
-  readonly #untilMs = new Map<SimNode, number>();
+  readonly #split = new Spells(isSplit);
+  readonly #unaware = new Spells(isUnaware);
   /** When the last command across slots that the proxy has served was sent. */
   #proxyServedMs = 0;
 
@@ -23,10 +45,8 @@ export class SplitTables implements Observer {
   }
 
   settled(node: SimNode): void {
-    if (isSplit(node)) this.#untilMs.set(node, Number.POSITIVE_INFINITY);
-    else if (this.#untilMs.get(node) === Number.POSITIVE_INFINITY) {
-      this.#untilMs.set(node, this.#world.nowMs);
-    }
+    this.#split.look(node, this.#world.nowMs);
+    this.#unaware.look(node, this.#world.nowMs);
   }
 
   /** A command across slots has been served. */
@@ -34,13 +54,16 @@ export class SplitTables implements Observer {
     if (place === this.#proxy) this.#proxyServedMs = Math.max(this.#proxyServedMs, sentMs);
   }
 
-  /** Whether a command may have met a split table. The proxy asks any node for the mode, and keeps the answer until it gets another. */
-  mayHaveMet(place: Place, sentMs: number): boolean {
-    return [...this.#untilMs].some(([node, untilMs]) =>
-      place === this.#proxy
-        ? untilMs >= Math.min(sentMs, this.#proxyServedMs)
-        : untilMs >= sentMs && isSamePlace(node.place, place),
-    );
+  /** What permits CROSSSLOT as the reply to a command that was sent to this place; null if nothing does. */
+  exemptionOf(place: Place, sentMs: number): 'split-shard' | 'unknown-mode' | null {
+    if (place === this.#proxy) {
+      // The proxy asks any node for the mode, and keeps the answer until it gets another.
+      const sinceMs = Math.min(sentMs, this.#proxyServedMs);
+      return this.#split.nodesSince(sinceMs).length > 0 ? 'split-shard' : null;
+    }
+    const isThere = (node: SimNode): boolean => isSamePlace(node.place, place);
+    if (this.#split.nodesSince(sentMs).some(isThere)) return 'split-shard';
+    return this.#unaware.nodesSince(sentMs).some(isThere) ? 'unknown-mode' : null;
   }
 }
 
@@ -50,4 +73,8 @@ function isSplit({ topology }: SimNode): boolean {
     if (count > 0 && count < SLOT_COUNT) return true;
   }
   return false;
+}
+
+function isUnaware(node: SimNode): boolean {
+  return !node.saved?.singleShard && ownSlots(node).count === 0;
 }

@@ -14,6 +14,7 @@ import { isSamePlace, knows } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
+import { CrossSlotRefusals } from './cross-slot-refusals.ts';
 import {
   ACROSS_SLOTS,
   appendByScript,
@@ -25,7 +26,6 @@ import {
 } from './data-types.ts';
 import { describe, KeyHistory, type Sending } from './key-history.ts';
 import { claimants, primaryOf } from './shards.ts';
-import { SplitTables } from './split-tables.ts';
 
 const CLIENTS = 4;
 const READ_CHANCE = 0.35;
@@ -73,17 +73,17 @@ export class Traffic {
   /** The writes of logs, by their values. */
   readonly #traces = new Map<string, readonly [KeyHistory, Sending]>();
   /** Null unless the cluster is a single shard. */
-  readonly #splits: SplitTables | null;
+  readonly #refusals: CrossSlotRefusals | null;
   #values = 0;
 
   constructor(parts: TrafficParts) {
     this.#parts = parts;
     this.#dice = parts.world.dice('traffic');
     this.#connect = clientMachine(parts.world);
-    this.#splits = parts.world.options.singleShard
-      ? new SplitTables(parts.world, parts.proxy)
+    this.#refusals = parts.world.options.singleShard
+      ? new CrossSlotRefusals(parts.world, parts.proxy)
       : null;
-    if (this.#splits !== null) parts.world.observe(this.#splits);
+    if (this.#refusals !== null) parts.world.observe(this.#refusals);
   }
 
   /** One client sends an operation, or a few in a pipeline. */
@@ -243,7 +243,7 @@ export class Traffic {
       );
       countUp(this.outcomes, history.isJudged ? outcome : 'not promised');
       const isServed = outcome === 'acknowledged' || outcome === 'read';
-      if (isServed && history.type === LOGS) this.#splits?.crossed(place, sentMs);
+      if (isServed && history.type === LOGS) this.#refusals?.crossed(place, sentMs);
       const owner = isServed ? place : redirectionIn(replies ?? [])?.place;
       if (owner === undefined) this.#owners.delete(history.slot);
       else if (place !== this.#parts.proxy) this.#owners.set(history.slot, owner);
@@ -252,12 +252,12 @@ export class Traffic {
     return waiting;
   }
 
-  /** A single shard serves commands across slots, except while a table is split. */
+  /** In a single shard, CROSSSLOT counts as a refusal only under an exemption. */
   #isExcused(reply: Reply | undefined, place: Place, sentMs: number): boolean {
     const isCrossSlot = reply instanceof ReplyError && reply.message.startsWith('CROSSSLOT ');
-    if (!isCrossSlot || !this.#splits?.mayHaveMet(place, sentMs)) return false;
-    this.#parts.world.history.tally.excuse('N1', 'split-shard');
-    return true;
+    const exemption = isCrossSlot ? this.#refusals?.exemptionOf(place, sentMs) : null;
+    if (exemption) this.#parts.world.history.tally.excuse('N1', exemption);
+    return Boolean(exemption);
   }
 
   #record(

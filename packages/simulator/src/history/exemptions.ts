@@ -40,6 +40,7 @@ export const EXCUSED_RULES = {
   'unheard-replica': 'P9',
   'stray-keys': 'Q9',
   'split-shard': 'N1',
+  'unknown-mode': 'N1',
   'restored-file': 'V1',
 } as const;
 

@@ -190,7 +190,7 @@ export class SimulatedNode implements SimNode {
           const to = { ...target, host: pod?.lookUp(target.host).hosts[0] ?? target.host };
           const socket = network.sockets.connect(program, place.host, to, handler);
           const peer = socket.peer.process;
-          if (socket.kind === 'clients') {
+          if (socket.kind === 'clients' && !this.#takesForBus(target)) {
             this.source = peer instanceof NodeProcess && peer !== program ? peer.node : null;
           }
           return socket;
@@ -452,5 +452,13 @@ export class SimulatedNode implements SimNode {
   publish(channel: Uint8Array, message: Uint8Array, sharded: boolean): void {
     const name = sharded ? 'SPUBLISH' : 'PUBLISH';
     this.#whenRunning((clients) => clients.send([[name, channel, message]]));
+  }
+
+  /** A wrong or forged address can lead a link of the bus to a port for clients. */
+  #takesForBus({ host, port }: { readonly host: string; readonly port: number }): boolean {
+    const { topology } = this;
+    return [...topology.nodes()]
+      .map((row) => topology.addressOf(row))
+      .some((address) => address.host === host && address.busPort === port);
   }
 }
