@@ -547,7 +547,7 @@ const ROWS: readonly Row[] = [
       },
     ],
     options: {
-      ...runs(),
+      ...runs('link-flaps'),
       singleShard: true,
       nodes: 3,
       voters: 1,
@@ -570,7 +570,7 @@ const ROWS: readonly Row[] = [
       },
     ],
     options: {
-      ...runs(),
+      ...runs('link-flaps'),
       singleShard: true,
       nodes: 3,
       voters: 1,
