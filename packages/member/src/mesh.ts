@@ -281,7 +281,13 @@ export class Mesh {
     if (input.kind === 'linkDown') this.#dialled.delete(input.link);
     this.#gossip.step(this.#parts.nowMs(), input, effects);
     if (input.kind === 'message') this.#inspect(input.link, input.message);
-    this.#carryOut(effects, input.kind === 'message' ? input.message.header?.sender : undefined);
+    this.#carryOut(effects, input.kind === 'message' ? this.#senderOf(input) : undefined);
+  }
+
+  /** A message with the light header names none. */
+  #senderOf({ link, message }: GossipInput & { readonly kind: 'message' }): string | undefined {
+    const node = this.#gossip.links.nodeOf(link);
+    return message.header?.sender ?? (node === NO_NODE ? undefined : this.#topology.idOf(node));
   }
 
   #inspect(link: LinkId, message: BusMessage): void {

@@ -13,13 +13,4 @@ export interface OpenFinding {
   readonly known: string;
 }
 
-export const OPEN_FINDINGS: readonly OpenFinding[] = [
-  {
-    seed: 110_001_238,
-    settings: { judge: 'durable', singleShard: true },
-    invariant: 'N1',
-    known:
-      'The proxy answers a read across slots with CROSSSLOT. Its table names a former primary that an operator resets meanwhile, and ' +
-      'such a node has forgotten the mode. The proxy does not retry after CROSSSLOT. No write is lost, and no read is stale',
-  },
-];
+export const OPEN_FINDINGS: readonly OpenFinding[] = [];

@@ -1,8 +1,9 @@
 // When a node of a single shard may answer CROSSSLOT: the scopes of two exemptions.
 //
 // - `split-shard`: its table does not give all slots to one primary. Operators cause that with ADDSLOTS at a node that has left.
-// - `unknown-mode`: it is new, and has not learned the mode on the bus yet.
+// - `unknown-mode`: it is new or was reset, and has not learned the mode on the bus yet. The proxy passes the reply on if the reset came after the last command across slots that it has served.
 
+import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { isSamePlace, ownSlots } from '../tables.ts';
 import type { Observer, Place, SimNode, World } from '../world/contract.ts';
@@ -32,6 +33,7 @@ export class CrossSlotRefusals implements Observer {
   readonly #proxy: Place | null;
   readonly #split = new Spells(isSplit);
   readonly #unaware = new Spells(isUnaware);
+  readonly #resetMs = new Map<SimNode, number>();
   /** When the last command across slots that the proxy has served was sent. */
   #proxyServedMs = 0;
 
@@ -49,6 +51,10 @@ export class CrossSlotRefusals implements Observer {
     this.#unaware.look(node, this.#world.nowMs);
   }
 
+  executed(node: SimNode, { kind }: OperatorCommand, { ok }: OperatorOutcome): void {
+    if (ok && kind === 'reset') this.#resetMs.set(node, this.#world.nowMs);
+  }
+
   /** A command across slots has been served. */
   crossed(place: Place, sentMs: number): void {
     if (place === this.#proxy) this.#proxyServedMs = Math.max(this.#proxyServedMs, sentMs);
@@ -59,7 +65,10 @@ export class CrossSlotRefusals implements Observer {
     if (place === this.#proxy) {
       // The proxy asks any node for the mode, and keeps the answer until it gets another.
       const sinceMs = Math.min(sentMs, this.#proxyServedMs);
-      return this.#split.nodesSince(sinceMs).length > 0 ? 'split-shard' : null;
+      if (this.#split.nodesSince(sinceMs).length > 0) return 'split-shard';
+      // Its table may still name a former primary.
+      const wasReset = (node: SimNode): boolean => (this.#resetMs.get(node) ?? -1) >= sinceMs;
+      return this.#unaware.nodesSince(sentMs).some(wasReset) ? 'unknown-mode' : null;
     }
     const isThere = (node: SimNode): boolean => isSamePlace(node.place, place);
     if (this.#split.nodesSince(sentMs).some(isThere)) return 'split-shard';
