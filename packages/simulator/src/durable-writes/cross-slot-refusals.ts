@@ -33,7 +33,8 @@ export class CrossSlotRefusals implements Observer {
   readonly #proxy: Place | null;
   readonly #split = new Spells(isSplit);
   readonly #unaware = new Spells(isUnaware);
-  readonly #resetMs = new Map<SimNode, number>();
+  /** When an operator has last reset a node. */
+  #resetMs = Number.NEGATIVE_INFINITY;
   /** When the last command across slots that the proxy has served was sent. */
   #proxyServedMs = 0;
 
@@ -51,8 +52,8 @@ export class CrossSlotRefusals implements Observer {
     this.#unaware.look(node, this.#world.nowMs);
   }
 
-  executed(node: SimNode, { kind }: OperatorCommand, { ok }: OperatorOutcome): void {
-    if (ok && kind === 'reset') this.#resetMs.set(node, this.#world.nowMs);
+  executed(_node: SimNode, { kind }: OperatorCommand, { ok }: OperatorOutcome): void {
+    if (ok && kind === 'reset') this.#resetMs = this.#world.nowMs;
   }
 
   /** A command across slots has been served. */
@@ -67,8 +68,7 @@ export class CrossSlotRefusals implements Observer {
       const sinceMs = Math.min(sentMs, this.#proxyServedMs);
       if (this.#split.nodesSince(sinceMs).length > 0) return 'split-shard';
       // Its table may still name a former primary.
-      const wasReset = (node: SimNode): boolean => (this.#resetMs.get(node) ?? -1) >= sinceMs;
-      return this.#unaware.nodesSince(sentMs).some(wasReset) ? 'unknown-mode' : null;
+      return this.#resetMs >= sinceMs ? 'unknown-mode' : null;
     }
     const isThere = (node: SimNode): boolean => isSamePlace(node.place, place);
     if (this.#split.nodesSince(sentMs).some(isThere)) return 'split-shard';
