@@ -24,7 +24,7 @@ import { noteReachable, onFail, withdrawReports } from './failure.ts';
 import { countsForLease } from './lease/lease-answers.ts';
 import { claimLink, comesFromNode, noteSupport } from './links/link-proof.ts';
 import { sendPing } from './links/ping.ts';
-import { noteQuestion } from './links/turns.ts';
+import { askIfBack, noteQuestion } from './links/turns.ts';
 import { onOwnIdAnswer, onOwnIdPing } from './membership/duplicate-id.ts';
 import { acceptMeet, completeHandshake } from './membership/handshake.ts';
 import { copyFlags, isStaleConfig, updateRole } from './membership/role.ts';
@@ -421,6 +421,7 @@ function learn(context: GossipContext, sender: NodeIndex, message: PingMessage):
   processExtensions(context, sender, message);
   mergeGossip(context, sender, message.gossip);
   if (context.reported.size > 0) withdrawReports(context, sender);
+  askIfBack(context, sender);
 }
 
 /** Takes over what a member says about itself. */

@@ -69,7 +69,7 @@ export class Ticker {
   readonly #meetRetries = new MeetRetries();
   readonly #turns = new Turns();
   readonly #collectors = new Collectors();
-  /** This node's header at the last tick. */
+  /** This node's header a second ago. */
   #header: BusHeader | null = null;
 
   constructor(nowMs: number) {
@@ -88,25 +88,32 @@ export class Ticker {
       this.#meetRetries.sweep(context);
       this.#sweepReconnects(context);
       sweepReports(context);
+      this.#repeatOwnClaim(context);
       if (!isStalled) searchByName(context);
     }
     if (context.comparesUntilMs !== 0 && !isStalled) watchComparison(context);
     if (context.duplicates.isActive) checkDuplicates(context);
     if (context.votesAgainstUs.size > 0) renewEpoch(context);
     if (context.sightings.size > 0 && !isStalled) followClaims(context);
-    this.#watchOwnClaim(context);
     const { topology } = context;
     const { pfailCount } = topology;
     this.#watchMembers(context, isStalled);
     if (topology.pfailCount > 0) this.#collectors.report(context, topology.pfailCount > pfailCount);
   }
 
-  /** Not every change of this node's slots or config epoch is broadcast. It must not wait for the next turn. */
-  #watchOwnClaim(context: GossipContext): void {
+  /**
+   * Not every change of this node's role, slots or config epoch is broadcast, and an older message on the other link can undo a broadcast.
+   * Members with short messages would learn better only at their next turn, so they are told once more.
+   */
+  #repeatOwnClaim(context: GossipContext): void {
     const header = buildHeader(context);
     const isSame = this.#header === null || haveSameClaim(this.#header, header);
-    if (!isSame || !context.options.shortMessages) context.agreements.doubtAll();
     this.#header = header;
+    if (isSame) return;
+    for (const node of context.topology.nodes()) {
+      if (!context.agreements.readsDigests(node)) continue;
+      sendPing(context, context.topology.outboundLink(node), 'pong');
+    }
   }
 
   /** Time since the last tick that the process cannot account for. */

@@ -27,6 +27,8 @@ const CHECKED_NODES_MAX = 30;
 const TABLES_CHECKED = 30;
 /** Before a phase the cluster is left alone for this long, and for up to half as long again. So a phase meets no news of the last one, and any moment between two PINGs. */
 const PAUSE_MS = NODE_TIMEOUT_MS / 2;
+/** In a cluster above this size a virtual second takes many real ones. Its rest is shorter, and only that has a pause before it. */
+const LARGE_NODES_MAX = 300;
 /** All nodes start within this time: the interval between two ticks of the cluster's rules. */
 const START_WITHIN_MS = 100;
 /** Nodes are left alone for so long before they meet: epochs are set, and saved. */
@@ -167,9 +169,12 @@ class ScaleCluster {
       for (const node of primaries) order(node, 'DURABLE', 'ON');
       world.run(NODE_TIMEOUT_MS);
     }
+    const [slot] = primaries[0].topology.slotsOf(primaries[0].topology.self);
+    const { id } = primaries[1];
+    const hasMoved = (): boolean => nodes.every(({ topology }) => topology.idOf(topology.ownerOf(slot)) === id);
     phases.push(
-      this.#phase('resting', isAgreed, () => world.run(NODE_TIMEOUT_MS)),
-      this.#phase('moving', isAgreed, () => this.#moveSlot(primaries[0], primaries[1])),
+      this.#phase('resting', () => true, () => world.run(restingMs(nodes.length))),
+      this.#phase('moving', hasMoved, () => this.#moveSlot(slot, primaries[0], primaries[1])),
       this.#phase(
         'joining',
         () => world.nodes.every(knowsAll),
@@ -187,8 +192,7 @@ class ScaleCluster {
   }
 
   /** As redis-cli moves an empty slot. */
-  #moveSlot(source: SimNode, target: SimNode): void {
-    const [slot] = source.topology.slotsOf(source.topology.self);
+  #moveSlot(slot: number, source: SimNode, target: SimNode): void {
     const steps = [
       [target, 'IMPORTING', source.id],
       [source, 'MIGRATING', target.id],
@@ -239,7 +243,8 @@ class ScaleCluster {
   #phase(phase: Phase, isOver: () => boolean, act: () => void): PhaseFigures {
     const { world, traffic } = this;
     const follows = phase === 'resting' || phase === 'joining' || phase === 'losing';
-    if (follows) world.run(Math.round(PAUSE_MS * (1 + this.#dice.fraction() / 2)));
+    const isHuge = this.#case.nodes > LARGE_NODES_MAX;
+    if (follows && (phase === 'resting' || !isHuge)) world.run(Math.round(PAUSE_MS * (1 + this.#dice.fraction() / 2)));
     const { nowMs } = world;
     const { messages, bytes } = traffic;
     act();
@@ -259,6 +264,11 @@ class ScaleCluster {
     this.#tell(figures);
     return figures;
   }
+}
+
+/** At least one round of PINGs. */
+function restingMs(nodes: number): number {
+  return nodes > LARGE_NODES_MAX ? NODE_TIMEOUT_MS / 2 : NODE_TIMEOUT_MS;
 }
 
 /** The first node meets all others; who they are they learn from it, and from each other. */
@@ -285,6 +295,7 @@ function agreement(world: ClusterWorld): () => boolean {
   const isReady = ({ topology }: SimNode): boolean =>
     topology.clusterState === 'ok' &&
     topology.size === nodes.length &&
+    topology.linkedCount === nodes.length - 1 &&
     topology.currentEpoch === nodes[0].topology.currentEpoch &&
     ![...topology.nodes()].some((node) => topology.isFail(node) || topology.isPfail(node));
   // Most looks find somebody who is not there yet: whoever it was last is asked first.

@@ -5,10 +5,11 @@
 // majority, it asks as many more as it lacks.
 
 import type { Millis } from '@slotmesh/machine';
-import type { NodeIndex } from '@slotmesh/topology';
+import { type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { Agreement } from '../state/agreements.ts';
 import type { GossipContext } from '../state/context.ts';
 import { pingIntervalMs } from '../state/limits.ts';
+import { sendPing } from './ping.ts';
 
 /** A primary exchanges messages with each voter this often in a node timeout, and wants answers of a majority that are as recent. */
 const ROUNDS_PER_TIMEOUT = 3;
@@ -27,6 +28,14 @@ export function noteQuestion(context: GossipContext, node: NodeIndex): void {
   if (topology.pingSentMs(node) === 0 && takesTurns(context, node)) {
     topology.setPongReceived(node, nowMs);
   }
+}
+
+/** A failed member without slots has sent a message. Its answer would end the failure, so its PING does not wait. */
+export function askIfBack(context: GossipContext, node: NodeIndex): void {
+  const { topology, agreements } = context;
+  if (!topology.isFail(node) || topology.isVoter(node) || !agreements.readsDigests(node)) return;
+  if (topology.pingSentMs(node) !== 0 || topology.hasStatus(node, StatusBit.steppedDown)) return;
+  sendPing(context, topology.outboundLink(node), 'ping');
 }
 
 /** How long a member may be silent before the PING of this node is due. The shortest such time. */

@@ -76,10 +76,6 @@ export class Agreements {
     if (this.#has(node, Bit.hasDigest)) this.#set(node, Bit.hasDigest, false);
   }
 
-  doubtAll(): void {
-    for (let i = 0; i < this.#bits.length; i++) this.#bits[i] &= ~Bit.hasDigest;
-  }
-
   /** Clears a row, because it will belong to another node. */
   forget(node: NodeIndex): void {
     if (node < this.#bits.length) this.#bits[node] = 0;
