@@ -19,6 +19,7 @@ import type { ServerState } from './server-state.ts';
 
 const FOUNDING = 'CLUSTERDOWN The cluster is being founded';
 
+const STUCK_IN_START = 'CLUSTERDOWN The cluster is down';
 const IMPORTING = 'LOADING The cluster is importing its data, and serves keys after the cut-over';
 
 /** The import itself, and function libraries, which the tool and other nodes load with ordinary commands. */
@@ -86,7 +87,11 @@ export function stateRefusal(
     return server.replication?.isTorn === true ? TORN_DATA : PRIMARY_DOWN;
   }
   const isStarting = server.availability.isLoading || server.availability.isComparing;
-  if (isStarting && lacks(session, command, CommandFlag.loading)) return LOADING;
+  if (isStarting && lacks(session, command, CommandFlag.loading)) {
+    // After LOADING, cluster clients ask no other node.
+    const mayBeReplaced = command.keys.length > 0 && server.ports.cluster?.cutOff?.isStuckInStart;
+    return mayBeReplaced ? STUCK_IN_START : LOADING;
+  }
   if (server.availability.isFounding && touchesKeys(command)) return FOUNDING;
   // The tool reads the keys to compare them.
   if (server.importState.isActive && command.keys.length > 0 && !session.isImportSource) {

@@ -50,6 +50,8 @@ export interface ClusterEvents {
 /** How a primary treats clients while it cannot serve, and may have a successor that it does not know of. */
 export interface CutOffPort {
   readonly isCutOff: boolean;
+  /** This primary has durable writes, and its start takes so long that its keepers replace it. */
+  readonly isStuckInStart: boolean;
   /** A command has got CLUSTERDOWN. */
   noteRefusal(): void;
   /** The error for this client's CLUSTER SLOTS; null if it gets the slots. */

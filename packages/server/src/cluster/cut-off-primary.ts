@@ -78,7 +78,7 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     return durable?.machine.liveRecords.some((record) => record.slots.intersects(slots)) === true;
   }
 
-  get #isStuckInStart(): boolean {
+  get isStuckInStart(): boolean {
     const { cluster, server } = this.#parts;
     if (this.#startingSinceMs === null || !this.#hasKeepers) return false;
     return server.clocks.clusterNow() - this.#startingSinceMs > cluster.core.options.nodeTimeoutMs;
@@ -117,7 +117,7 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   /** With `cluster-allow-reads-when-down` the operator wants clients to stay. Durable writes allow no such reads. */
   get #letsClientsGo(): boolean {
     const { cluster, server } = this.#parts;
-    if (this.#isStuckInStart) return true;
+    if (this.isStuckInStart) return true;
     const keepsReaders = server.config.isOn('cluster-allow-reads-when-down');
     if (!this.isCutOff) {
       const isDown = cluster.topology.clusterState === 'fail';
@@ -157,7 +157,9 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
       doubted.set(primary, shard[turn % shard.length]);
     }
     const rival = this.#rival;
-    if (rival !== null || this.isCutOff) doubted.set(topology.self, rival ?? topology.self);
+    if (rival !== null || this.isCutOff || this.isStuckInStart) {
+      doubted.set(topology.self, rival ?? topology.self);
+    }
     return doubted;
   }
 

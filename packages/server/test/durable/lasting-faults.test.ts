@@ -75,6 +75,17 @@ describe('a disk that hangs', () => {
     expectLasting(cluster, cluster.successorOf(0)[0]);
   });
 
+  it('makes a primary that hangs in its start send cluster clients to its replicas', () => {
+    const cluster = start({ directives: { ...ALWAYS, 'slotmesh-writable-delay-ms': '0' } });
+    cluster.kill(0);
+    cluster.slowDisk(0, '');
+    cluster.nodes[0].start();
+    cluster.advance(2 * NODE_TIMEOUT_MS);
+    expect(String(cluster.ask(0, 'GET b'))).toMatch(/CLUSTERDOWN/);
+    const slots = JSON.stringify(cluster.ask(0, 'CLUSTER SLOTS'));
+    for (const replica of [1, 2]) expect(slots).toContain(cluster.idOf(replica));
+  });
+
   it('costs the primary its place if it hangs in the save of a shutdown', () => {
     const cluster = start({});
     cluster.slowDisk(0, '.rdb');
