@@ -18,6 +18,7 @@ import {
 } from '../src/index.ts';
 import { Monitor } from '../src/invariants/invariant.ts';
 import type { Dice } from '../src/random.ts';
+import type { SimulatedNode } from '../src/world/simulated-node.ts';
 import type { Phase, PhaseFigures, RunFigures, ScaleCase, ScaleFigures } from './scale-figures.ts';
 
 const NODE_TIMEOUT_MS = 15_000;
@@ -121,7 +122,7 @@ class Traffic implements Observer {
   }
 
   started(node: SimNode): void {
-    const counts = node.server.cluster?.bus.byteCounts.all;
+    const counts = (node as SimulatedNode).server.cluster?.bus.byteCounts.all;
     if (counts !== undefined) this.#counts.add(counts);
   }
 
@@ -171,9 +172,14 @@ class ScaleCluster {
     }
     const [slot] = primaries[0].topology.slotsOf(primaries[0].topology.self);
     const { id } = primaries[1];
-    const hasMoved = (): boolean => nodes.every(({ topology }) => topology.idOf(topology.ownerOf(slot)) === id);
+    const hasMoved = (): boolean =>
+      nodes.every(({ topology }) => topology.idOf(topology.ownerOf(slot)) === id);
     phases.push(
-      this.#phase('resting', () => true, () => world.run(restingMs(nodes.length))),
+      this.#phase(
+        'resting',
+        () => true,
+        () => world.run(restingMs(nodes.length)),
+      ),
       this.#phase('moving', hasMoved, () => this.#moveSlot(slot, primaries[0], primaries[1])),
       this.#phase(
         'joining',
@@ -244,7 +250,8 @@ class ScaleCluster {
     const { world, traffic } = this;
     const follows = phase === 'resting' || phase === 'joining' || phase === 'losing';
     const isHuge = this.#case.nodes > LARGE_NODES_MAX;
-    if (follows && (phase === 'resting' || !isHuge)) world.run(Math.round(PAUSE_MS * (1 + this.#dice.fraction() / 2)));
+    if (follows && (phase === 'resting' || !isHuge))
+      world.run(Math.round(PAUSE_MS * (1 + this.#dice.fraction() / 2)));
     const { nowMs } = world;
     const { messages, bytes } = traffic;
     act();

@@ -1,7 +1,7 @@
 // Mutants of short frames, digests, turns and warnings.
 
 import type { Mutant } from './mutant.ts';
-import { CUT, type Options, operated, REPLICATED, WRITTEN } from './settings.ts';
+import { CUT, type Options, operated, WRITTEN } from './settings.ts';
 
 /** Nodes meet, and nothing goes wrong. */
 const MEETING: Options = { ...CUT, start: 'meet', faults: [], faultyMs: 1000 };
@@ -10,8 +10,8 @@ const MEETING: Options = { ...CUT, start: 'meet', faults: [], faultyMs: 1000 };
 const CALM: Options = {
   ...MEETING,
   start: 'files',
-  nodes: 4,
-  voters: 4,
+  nodes: 16,
+  voters: 16,
   cluster: { nodeTimeoutMs: 15_000, lease: true, requireFullCoverage: false, blacklistTtlS: 5 },
   delay: { minMs: 1, meanMs: 1 },
   disk: { minMs: 1, meanMs: 1 },
@@ -49,22 +49,6 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     foundBy: ['L1'],
     seedsMean: 1,
     seedsMax: 20,
-  },
-  {
-    name: 'short-frame-keeps-old-marks',
-    source: 'rule A10: an answer says whether it extends the lease',
-    breaks: 'A short frame leaves out message flags that have changed.',
-    edits: [
-      {
-        file: 'cluster-bus/src/short/short-encoder.ts',
-        find: 'a.messageFlags !== b.messageFlags ||',
-        replace: '',
-      },
-    ],
-    options: { ...REPLICATED, faults: WRITTEN.faults ?? [], codec: true },
-    foundBy: ['A10'],
-    seedsMean: 5,
-    seedsMax: 100,
   },
   {
     name: 'digest-without-members',
@@ -116,19 +100,19 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     seedsMax: 20,
   },
   {
-    name: 'lease-waits-for-turns',
+    name: 'turns-without-lease',
     source: 'rule B3',
-    breaks: 'A primary that lacks recent answers of a majority waits for its turns.',
+    breaks: 'A primary that takes turns pings the voters no more often than other members.',
     edits: [
       {
         file: 'gossip/src/links/turns.ts',
-        find: 'answerAgeMs >= roundMs && this.#missing > 0',
-        replace: 'false',
+        find: 'if (!isForLease) return isSilent;',
+        replace: 'if (context) return isSilent;',
       },
     ],
     options: CALM,
     foundBy: ['B3'],
-    seedsMean: 3,
-    seedsMax: 40,
+    seedsMean: 1,
+    seedsMax: 10,
   },
 ];

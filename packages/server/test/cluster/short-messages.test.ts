@@ -1,6 +1,8 @@
 // What whole nodes send each other on the bus, with `slotmesh-short-messages` and without it. All times are virtual.
 
+import { majorityAnsweredMs } from '@slotmesh/gossip';
 import { encodeCommand, ReplyDecoder } from '@slotmesh/resp';
+import type { Topology } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
 import { Machines, NODE_TIMEOUT_MS } from '../support/machines.ts';
 
@@ -39,6 +41,19 @@ describe('an idle cluster', () => {
     );
     expect(short.bytes).toBe(16 * short.messages);
     expect(short.messages / full.messages).toBeLessThan(0.55);
+  });
+
+  it('keeps the lease of each primary recent, although it takes turns', () => {
+    const machines = cluster(5, 5, 'enable-debug-command yes');
+    // In a small cluster these PINGs alone would do.
+    for (const i of upTo(5)) machines.call(i, 'DEBUG DISABLE-CLUSTER-RANDOM-PING 1');
+    for (let k = 0; k < 200; k++) {
+      machines.time.advance(100);
+      for (const { cluster: node, clocks } of upTo(5).map((i) => machines.server(i))) {
+        const answeredMs = majorityAnsweredMs(node?.topology as Topology);
+        expect(clocks.clusterNow() - answeredMs).toBeLessThan(0.45 * NODE_TIMEOUT_MS);
+      }
+    }
   });
 
   it('does not repeat the records of durable writes', () => {
@@ -132,7 +147,11 @@ describe('published messages', () => {
   }
 
   /** Publishes through a pipeline without end. */
-  function flood(machines: Machines, i: number, message: string): { count: number; isOver: boolean } {
+  function flood(
+    machines: Machines,
+    i: number,
+    message: string,
+  ): { count: number; isOver: boolean } {
     const client = machines.client(i);
     const state = { count: 0, isOver: false };
     const send = (): void =>
