@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 132_000_020,
+    settings: { judge: 'durable', singleShard: true, configured: true },
+    what: 'N4: the simulated operator gave no node the slots of a shard that had lost all its nodes',
+  },
+  {
     seed: 98_000_158,
     settings: { judge: 'durable', singleShard: true, configured: true },
     what: 'N12: a primary below min-replicas-to-write did not resign, because it could not reach one of two working replicas',

@@ -38,6 +38,8 @@ const BACKLOG_WEIGHT: number = 4 * 1024 * 1024;
 const STUCK_MS = 1000;
 /** Such a link is closed at this weight, if cluster-link-sendbuf-limit sets no limit. */
 const STUCK_WEIGHT_MAX: number = 64 * 1024 * 1024;
+/** Unread answers of a link that is no member's. A short PING asks for an answer that is hundreds of times as long. */
+const STRANGER_BYTES_MAX: number = 1024 * 1024;
 
 export interface BusParts<C> {
   readonly host: BusHost<C>;
@@ -169,6 +171,8 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     const { waitingBytes } = link;
     if (limit !== 0 && waitingBytes >= limit) {
       this.#free(link, `${waitingBytes} bytes wait, more than cluster-link-sendbuf-limit`);
+    } else if (waitingBytes > STRANGER_BYTES_MAX && !this.#parts.isMember(id)) {
+      link.destroy();
     } else if (
       limit === 0 &&
       (link.lane?.waitingWeight ?? 0) > STUCK_WEIGHT_MAX &&

@@ -1,9 +1,13 @@
 // What whole nodes send each other on the bus, with `slotmesh-short-messages` and without it. All times are virtual.
 
+import { MessageFlag } from '@slotmesh/cluster-bus';
+import { ShortEncoder } from '@slotmesh/cluster-bus/internal';
 import { majorityAnsweredMs } from '@slotmesh/gossip';
+import { VirtualProcess } from '@slotmesh/memory-host';
 import { encodeCommand, ReplyDecoder } from '@slotmesh/resp';
 import type { Topology } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
+import { bareHeader } from '../../../cluster-bus/test/frames.ts';
 import { Machines, NODE_TIMEOUT_MS } from '../support/machines.ts';
 
 const FULL = 'slotmesh-short-messages no';
@@ -91,6 +95,28 @@ describe('an idle cluster', () => {
     machines.time.advance(NODE_TIMEOUT_MS);
     expect(bytesPerMessage(machines, upTo(3))).toBe(16);
   });
+});
+
+it('closes the link of an unknown node that sends short PINGs and reads no answers', () => {
+  const machines = cluster(6);
+  const encoder = new ShortEncoder();
+  const header = { ...bareHeader, messageFlags: MessageFlag.shortFrames };
+  const ping = () => encoder.encode({ kind: 'ping', header, gossip: [], extensions: [] });
+  let isClosed = false;
+  const onClosed = (): void => {
+    isClosed = true;
+  };
+  const target = { host: '10.0.0.0', port: 16_379 };
+  const process = new VirtualProcess(machines.time);
+  const link = machines.network.connect(process, '10.9.0.2', target, { onData: () => {}, onClosed });
+  machines.time.advance(10);
+  link.pause();
+  link.write(Buffer.concat(Array.from({ length: 1000 }, ping)));
+  machines.time.advance(10);
+  expect(isClosed).toBe(false);
+  link.write(Buffer.concat(Array.from({ length: 10_000 }, ping)));
+  machines.time.advance(10);
+  expect(isClosed).toBe(true);
 });
 
 describe('a failure', () => {
