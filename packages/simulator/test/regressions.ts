@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 133_000_216,
+    settings: { judge: 'durable', singleShard: true, configured: true },
+    what: 'N5: the drill killed a keeper before the leader had replaced one that had left',
+  },
+  {
     seed: 132_000_020,
     settings: { judge: 'durable', singleShard: true, configured: true },
     what: 'N4: the simulated operator gave no node the slots of a shard that had lost all its nodes',

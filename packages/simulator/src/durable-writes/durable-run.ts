@@ -36,8 +36,7 @@ import {
   lossOf,
   machineOf,
   primaryOf,
-  replicasOf,
-} from './shards.ts';
+  replicasOf, lostKeeper } from './shards.ts';
 import { Traffic } from './traffic.ts';
 
 const PROXY_CHANCE = 0.4;
@@ -298,7 +297,7 @@ export class DurableRun {
       this.#insist(healedMs);
       const verdict = disagreement(world) ?? this.#slowScript();
       closeSlots(world, verdict);
-      return verdict ?? (turnOn(world) ? this.#outsider() : 'the mode does not start');
+      return verdict ?? (turnOn(world) ? (this.#outsider() ?? lostKeeper(world, slot)) : 'the mode does not start');
     });
     yield rest;
     if (world.options.machines) {

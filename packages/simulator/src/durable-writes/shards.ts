@@ -101,6 +101,14 @@ export function chosenRecord(world: Nodes, slot: number): ShardRecord | null {
   return chosenRecords(world).find(({ slots }) => slots.has(slot)) ?? null;
 }
 
+/** Says so if a keeper of the slot's shard has left the cluster, and another node has yet to take its place. */
+export function lostKeeper(world: Nodes, slot: number): string | null {
+  const { keepers = [], formerKeepers = [] } = chosenRecord(world, slot) ?? {};
+  const all = [...keepers, ...formerKeepers];
+  const isLost = all.some((id) => !world.nodes.some((node) => node.id === id));
+  return isLost && world.nodes.length >= keepers.length ? 'a keeper that has left is not replaced' : null;
+}
+
 /** Why the shard of this record cannot serve until an operator accepts the loss; null if it can, or if that is not known yet. */
 export function lossOf(world: Nodes, record: ShardRecord): 'members' | 'keepers' | null {
   // A proposal to turn the mode off needs a member as its leader until some node knows that it is chosen.
