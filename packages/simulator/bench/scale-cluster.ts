@@ -193,12 +193,18 @@ class ScaleCluster {
         for (const node of lost) assert.ok(node.start());
       }),
     );
+    // The nodes that have returned are still synchronizing.
+    if (this.isChecked) world.run(NODE_TIMEOUT_MS);
     this.#monitor?.atRest();
     return phases;
   }
 
-  /** As redis-cli moves an empty slot. */
+  /** As redis-cli moves an empty slot. Durable writes allow only the atomic migration. */
   #moveSlot(slot: number, source: SimNode, target: SimNode): void {
+    if (this.#case.setup === 'durable') {
+      order(source, 'MIGRATESLOTS', 'SLOTSRANGE', `${slot}`, `${slot}`, 'NODE', target.id);
+      return;
+    }
     const steps = [
       [target, 'IMPORTING', source.id],
       [source, 'MIGRATING', target.id],

@@ -6,7 +6,11 @@ import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import { clusterInfo } from '../../../../scripts/testing/servers/cluster-view.ts';
 import { Fleet, formClusterByHand } from '../../../../scripts/testing/servers/fleet.ts';
-import { ours, PATIENT, type ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
+import {
+  ours,
+  PATIENT,
+  type ServerProcess,
+} from '../../../../scripts/testing/servers/server-process.ts';
 
 /** More than the window and the backlog of a link together. */
 const FLOOD = 30_000;
@@ -31,7 +35,9 @@ describeWithNewerServers('published messages', (theirs) => {
       for (const server of servers) await server.call('PUBLISH', 'c', 'm');
       await other.call('PING');
       const info = await clusterInfo(mine);
-      const bytes = ['sent', 'received'].map((way) => info.get(`cluster_stats_pubsub_bytes_${way}`));
+      const bytes = ['sent', 'received'].map((way) =>
+        info.get(`cluster_stats_pubsub_bytes_${way}`),
+      );
       expect(bytes).toEqual(Array(2).fill(isValkey ? '26' : '2266'));
     });
     const numbers = Array.from({ length: FLOOD }, (_, i) => String(i));
@@ -39,7 +45,9 @@ describeWithNewerServers('published messages', (theirs) => {
       const got: string[] = [];
       const subscriber = connect(to).on('message', (_channel, message) => got.push(message));
       await subscriber.subscribe(`from ${from.port}`);
-      await connect(from).pipeline(numbers.map((i) => ['publish', `from ${from.port}`, i])).exec();
+      await connect(from)
+        .pipeline(numbers.map((i) => ['publish', `from ${from.port}`, i]))
+        .exec();
       await eventually('all messages have arrived', () => expect(got.length).toBe(FLOOD));
       expect(got).toEqual(numbers);
     }

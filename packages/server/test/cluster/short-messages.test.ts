@@ -108,7 +108,10 @@ it('closes the link of an unknown node that sends short PINGs and reads no answe
   };
   const target = { host: '10.0.0.0', port: 16_379 };
   const process = new VirtualProcess(machines.time);
-  const link = machines.network.connect(process, '10.9.0.2', target, { onData: () => {}, onClosed });
+  const link = machines.network.connect(process, '10.9.0.2', target, {
+    onData: () => {},
+    onClosed,
+  });
   machines.time.advance(10);
   link.pause();
   link.write(Buffer.concat(Array.from({ length: 1000 }, ping)));

@@ -34,9 +34,11 @@ import {
   chosenRecords,
   holderOf,
   lossOf,
+  lostKeeper,
   machineOf,
   primaryOf,
-  replicasOf, lostKeeper } from './shards.ts';
+  replicasOf,
+} from './shards.ts';
 import { Traffic } from './traffic.ts';
 
 const PROXY_CHANCE = 0.4;
@@ -297,7 +299,10 @@ export class DurableRun {
       this.#insist(healedMs);
       const verdict = disagreement(world) ?? this.#slowScript();
       closeSlots(world, verdict);
-      return verdict ?? (turnOn(world) ? (this.#outsider() ?? lostKeeper(world, slot)) : 'the mode does not start');
+      return (
+        verdict ??
+        (turnOn(world) ? (this.#outsider() ?? lostKeeper(world, slot)) : 'the mode does not start')
+      );
     });
     yield rest;
     if (world.options.machines) {

@@ -81,7 +81,9 @@ export function coverSlots(world: RecordedWorld): void {
   // A node that has just joined may not know the records yet.
   const records = world.nodes.flatMap((one) => machineOf(one).liveRecords);
   // If the only shard is gone with all its nodes, no node can accept the loss before it has the slots.
-  const hasHeir = world.nodes.some((one) => ownSlots(one).count > 0 || machineOf(one).record !== null);
+  const hasHeir = world.nodes.some(
+    (one) => ownSlots(one).count > 0 || machineOf(one).record !== null,
+  );
   const taken = hasHeir ? world.nodes.map(ownSlots).concat(records.map(({ slots }) => slots)) : [];
   const slots = freeSlots(node).filter((slot) => !taken.some((those) => those.has(slot)));
   if (slots.length > 0) node.execute({ kind: 'addSlots', slots });

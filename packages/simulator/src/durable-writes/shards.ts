@@ -106,7 +106,9 @@ export function lostKeeper(world: Nodes, slot: number): string | null {
   const { keepers = [], formerKeepers = [] } = chosenRecord(world, slot) ?? {};
   const all = [...keepers, ...formerKeepers];
   const isLost = all.some((id) => !world.nodes.some((node) => node.id === id));
-  return isLost && world.nodes.length >= keepers.length ? 'a keeper that has left is not replaced' : null;
+  return isLost && world.nodes.length >= keepers.length
+    ? 'a keeper that has left is not replaced'
+    : null;
 }
 
 /** Why the shard of this record cannot serve until an operator accepts the loss; null if it can, or if that is not known yet. */
