@@ -36,6 +36,8 @@ const START_WITHIN_MS = 100;
 const BEFORE_MEETING_MS = 1000;
 /** How often the cluster is looked at: whether a large one agrees takes long to say. */
 const LOOK_EVERY_MS = { small: 50, large: 100 };
+/** A comparison of all tables and links takes square time, so the pause after a failed one grows with the cluster. */
+const COMPARISON_PAUSE_MS_PER_NODE = 1;
 /** No phase may take longer. */
 const PHASE_MS_MAX = 10 * NODE_TIMEOUT_MS;
 
@@ -313,11 +315,14 @@ function agreement(world: ClusterWorld): () => boolean {
     ![...topology.nodes()].some((node) => topology.isFail(node) || topology.isPfail(node));
   // Most looks find somebody who is not there yet: whoever it was last is asked first.
   let suspect = 0;
+  let nextComparisonMs = 0;
   return () => {
-    if (!isReady(nodes[suspect])) return false;
+    if (world.nowMs < nextComparisonMs || !isReady(nodes[suspect])) return false;
     const other = nodes.findIndex((node) => !isReady(node));
     suspect = Math.max(0, other);
-    return other === -1 && disagreement(world) === null;
+    if (other !== -1) return false;
+    nextComparisonMs = world.nowMs + nodes.length * COMPARISON_PAUSE_MS_PER_NODE;
+    return disagreement(world) === null;
   };
 }
 

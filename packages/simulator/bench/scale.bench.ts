@@ -68,7 +68,7 @@ async function measure({ nodes, setup }: ScaleCase): Promise<ScaleFigures> {
   const worker = fileURLToPath(new URL('./scale-worker.ts', import.meta.url));
   const seeds = nodes <= SMALL_NODES_MAX ? SEEDS_OF_SMALL : 1;
   // Nearly everything that a message needs is garbage soon: it should not be copied about before.
-  const options = ['--max-semi-space-size=64', '--max-old-space-size=8000'];
+  const options = ['--max-semi-space-size=64', '--max-old-space-size=14000'];
   const args = [...process.execArgv, ...options, worker, `${nodes}`, setup, `${seeds}`];
   // What it says on the way goes to whoever waits: the largest take minutes.
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -33,23 +33,32 @@ function nodeOf({ process: program }: VirtualSocket): SimNode | undefined {
   return program instanceof NodeProcess ? program.node : undefined;
 }
 
-/** A connection between two nodes, named by the end that opened it. */
-interface NodeConnection extends Connection {
+/** A connection between two nodes, named by the end that opened it. A thousand nodes have a million of them. */
+class NodeConnection implements Connection {
   readonly opener: VirtualSocket;
+  readonly from: SimNode;
+  readonly to: SimNode;
+  readonly channel: Connection['channel'];
+
+  constructor(opener: VirtualSocket, from: SimNode, to: SimNode) {
+    this.opener = opener;
+    this.from = from;
+    this.to = to;
+    this.channel = opener.kind === 'bus' ? 'bus' : 'data';
+  }
+
+  get isOpen(): boolean {
+    const { opener } = this;
+    return isUp(opener) && isUp(opener.peer) && opener.peer.handler !== null;
+  }
+
+  get isBroken(): boolean {
+    return this.opener.breakage !== null;
+  }
 }
 
-function connectionBetween(opener: VirtualSocket, from: SimNode, to: SimNode): NodeConnection {
-  const ends = [opener, opener.peer];
-  return {
-    ...{ opener, from, to, channel: opener.kind === 'bus' ? 'bus' : 'data' },
-    get isOpen() {
-      const isUp = ends.every((end) => end.isOpen && !end.hasEnded && !end.process.isOver);
-      return isUp && opener.peer.handler !== null;
-    },
-    get isBroken() {
-      return opener.breakage !== null;
-    },
-  };
+function isUp(end: VirtualSocket): boolean {
+  return end.isOpen && !end.hasEnded && !end.process.isOver;
 }
 
 function endAt(connection: Connection, side: Side): VirtualSocket {
@@ -177,7 +186,7 @@ export class SimulatedNetwork implements Network, NetworkConditions {
     const from = nodeOf(opener);
     const to = nodeOf(opener.peer);
     if (from === undefined || to === undefined) return null;
-    const connection = connectionBetween(opener, from, to);
+    const connection = new NodeConnection(opener, from, to);
     this.#connections.set(opener, connection);
     return connection;
   }
