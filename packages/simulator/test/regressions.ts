@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 140_000_888,
+    settings: { judge: 'durable', singleShard: true, configured: true },
+    what: 'N12: a primary was cut off right after its promotion, and named no other node to ioredis',
+  },
+  {
     seed: 133_000_216,
     settings: { judge: 'durable', singleShard: true, configured: true },
     what: 'N5: the drill killed a keeper before the leader had replaced one that had left',

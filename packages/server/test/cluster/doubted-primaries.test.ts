@@ -1,5 +1,5 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type NodeIndex, Topology } from '@slotmesh/topology';
+import { type NodeIndex, slotsView, Topology } from '@slotmesh/topology';
 import { expect, it, vi } from 'vitest';
 import { recordOf } from '../../../durability/test/fixtures.ts';
 import { doubtedPrimaries } from '../../src/cluster/doubted-primaries.ts';
@@ -49,4 +49,14 @@ it('reads each row once, however many replicas are lost', () => {
   const reads = vi.spyOn(topology, 'primaryOf');
   expect(doubtedPrimaries(topology, records).size).toBe(0);
   expect(reads).toHaveBeenCalledTimes(topology.size);
+});
+
+it('names the whole shard of a doubted primary that has just been promoted', () => {
+  const { topology, pairs } = cluster(2);
+  const { self } = topology;
+  for (const node of pairs[0]) topology.setShardId(node, topology.shardIdOf(self));
+  topology.assignSlots(SlotSet.of(0, 1), self);
+  const ports = (doubted) => slotsView(topology, { doubted })[0].nodes.map(({ port }) => port);
+  expect(ports(new Map())).toEqual([7000]);
+  expect(ports(new Map([[self, self]]))).toEqual([7000, 7001, 7002]);
 });

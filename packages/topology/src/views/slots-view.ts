@@ -40,6 +40,7 @@ export interface SlotsEntry {
 export function slotsView(topology: Topology, options: ViewOptions = {}): SlotsEntry[] {
   const entries: SlotsEntry[] = [];
   const followers = followersInOrder(topology);
+  addPossibleSuccessors(topology, followers, options.doubted?.keys() ?? []);
   for (const owner of topology.nodes()) {
     const slots = topology.slotsOf(owner);
     if (slots.count === 0) continue;
@@ -62,6 +63,23 @@ function servingNodes(
   );
   const nodes = new Set([first ?? primary, primary, ...available]);
   return [...nodes].map((node) => slotsNode(topology, node, options));
+}
+
+/** Adds the other nodes of each doubted primary's shard. Right after a promotion, the table does not list them as its replicas yet. */
+function addPossibleSuccessors(
+  topology: Topology,
+  followers: Map<NodeIndex, NodeIndex[]>,
+  doubted: Iterable<NodeIndex>,
+): void {
+  const byShard = new Map([...doubted].map((primary) => [topology.shardIdOf(primary), primary]));
+  byShard.delete('');
+  if (byShard.size === 0) return;
+  for (const node of topology.nodes()) {
+    const primary = byShard.get(topology.shardIdOf(node));
+    if (primary === undefined || topology.isVoter(node)) continue;
+    if (topology.primaryOf(node) === primary || topology.addressOf(node).host === '') continue;
+    followers.set(primary, [...(followers.get(primary) ?? []), node]);
+  }
 }
 
 function slotsNode(topology: Topology, node: NodeIndex, options: ViewOptions): SlotsNode {
