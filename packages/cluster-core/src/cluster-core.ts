@@ -116,7 +116,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#failover = new Failover({ topology, options, random, facts, nowMs, tellsEpochs: true });
     this.#failoverSink = new FailoverSink(this.#gossip);
     this.#clusterState = new ClusterState(nowMs, topology);
-    this.#lease = new Lease(topology, this.#gossip);
+    this.#lease = new Lease(topology, this.#gossip, nowMs);
     this.#lateResume = new LateResume(this.#gossip, this.#failover, this.#lease);
     const operatorParts = {
       topology,
@@ -190,6 +190,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     // Commands may run before the batch ends, and the voters may have changed.
     if (this.#gossip.isStateDirty) this.#lease.invalidate();
     if (input.kind !== 'tick') return;
+    this.#lease.tick(nowMs);
     const mayBeReplaced = this.#needsLease && this.#failover.isPaused;
     this.#failover.step(nowMs, input, mayBeReplaced ? this.#lateResume.holding(nowMs, sink) : sink);
     this.#finishImports(nowMs, effects);
@@ -467,6 +468,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** Whether the writes of clients may run now: by the lease, or because the shard {@link reliesOnKeepers}. */
   takesWrites(nowMs: Millis): boolean {
     return !this.#needsLease || this.mayWrite(nowMs);
+  }
+
+  /** Whether writes wait, because this primary's own vote may have elected a replica. @internal */
+  get mayHaveSuccessor(): boolean {
+    return this.#options.lease && this.#needsLease && this.#lease.ownVote.mayHaveWon;
   }
 
   /** Whether the lease of this node allows writes now. Always true if the option is off. */

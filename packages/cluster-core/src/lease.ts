@@ -10,18 +10,21 @@ import { majorityAnsweredMs } from '@slotmesh/gossip';
 import type { Gossip } from '@slotmesh/gossip/internal';
 import type { Millis } from '@slotmesh/machine';
 import { CLOCK_RATE_SAFETY, type Topology } from '@slotmesh/topology';
+import { OwnVote } from './own-vote.ts';
 
 /** Earlier than any time, including the 0 of a clock that was never set. */
 const CLOSED: Millis = Number.NEGATIVE_INFINITY;
 
 export class Lease {
+  readonly ownVote: OwnVote;
   readonly #topology: Topology;
   readonly #gossip: Gossip;
   #openUntilMs: Millis = CLOSED;
   /** When the end was last computed. A closed lease is computed at most once per millisecond. */
   #computedMs: Millis = CLOSED;
 
-  constructor(topology: Topology, gossip: Gossip) {
+  constructor(topology: Topology, gossip: Gossip, nowMs: Millis) {
+    this.ownVote = new OwnVote(topology, nowMs);
     this.#topology = topology;
     this.#gossip = gossip;
   }
@@ -30,6 +33,10 @@ export class Lease {
   invalidate(): void {
     this.#openUntilMs = CLOSED;
     this.#computedMs = CLOSED;
+  }
+
+  tick(nowMs: Millis): void {
+    if (this.ownVote.tick(nowMs, this.#gossip.options.nodeTimeoutMs)) this.invalidate();
   }
 
   isOpen(nowMs: Millis): boolean {
@@ -44,6 +51,7 @@ export class Lease {
   }
 
   #computeEnd(): Millis {
+    if (this.ownVote.mayHaveWon) return CLOSED;
     const answeredMs = majorityAnsweredMs(this.#topology);
     if (answeredMs < this.#gossip.stalledUntilMs) return CLOSED;
     return answeredMs + this.#gossip.options.nodeTimeoutMs * CLOCK_RATE_SAFETY;

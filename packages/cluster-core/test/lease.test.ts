@@ -2,6 +2,7 @@
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { StatusBit } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
 import type { ClusterEffect, ClusterOptions } from '../src/index.ts';
 import { id, NODE_TIMEOUT_MS, TestNode } from './support.ts';
@@ -116,5 +117,44 @@ describe('the lease', () => {
     expect(single.core.mayWrite(single.nowMs)).toBe(true);
     // Also right after a pause of the process.
     expect(single.core.mayWrite(single.nowMs + 5 * NODE_TIMEOUT_MS)).toBe(true);
+  });
+});
+
+describe('the only primary, which has voted for its replica', () => {
+  function afterStepDown() {
+    const node = new TestNode();
+    const { topology } = node;
+    const { self } = topology;
+    const replica = node.add('a');
+    const tick = (ms = 100) => {
+      node.nowMs += ms;
+      node.input({ kind: 'tick' });
+      return node.core.mayWrite(node.nowMs);
+    };
+    topology.assignSlots(SlotSet.of(1), self);
+    topology.setReplicaOf(replica, self);
+    expect(tick()).toBe(true);
+    topology.setStatus(self, StatusBit.steppedDown, true);
+    topology.setVoted(self, node.nowMs, 7);
+    tick();
+    topology.setStatus(self, StatusBit.steppedDown, false);
+    expect(tick()).toBe(false);
+    return { node, topology, replica, tick };
+  }
+
+  it('takes writes when the replica has answered, and later drops the vote', () => {
+    const { node, topology, replica, tick } = afterStepDown();
+    topology.setPingAnswered(replica, node.nowMs);
+    expect([tick(), topology.votedEpoch(topology.self)]).toEqual([true, 7]);
+    tick(3 * NODE_TIMEOUT_MS);
+    topology.setPingAnswered(replica, node.nowMs);
+    expect([tick(), topology.votedEpoch(topology.self)]).toEqual([true, 0]);
+  });
+
+  it('waits for a silent replica until it is forgotten', () => {
+    const { node, tick } = afterStepDown();
+    expect(tick(10 * NODE_TIMEOUT_MS)).toBe(false);
+    expect(node.core.execute(node.nowMs, { kind: 'forget', id: id('a') }, []).ok).toBe(true);
+    expect(tick()).toBe(true);
   });
 });

@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 141_000_033,
+    settings: { judge: 'nodes', configured: true },
+    what: 'C5: the only primary elected its replica, could not save the result, and took writes after a restart',
+  },
+  {
     seed: 140_000_888,
     settings: { judge: 'durable', singleShard: true, configured: true },
     what: 'N12: a primary was cut off right after its promotion, and named no other node to ioredis',

@@ -3,3 +3,4 @@
 export { Gossip } from '../gossip.ts';
 export type { Probe } from '../links/probe.ts';
 export { Agreement } from '../state/agreements.ts';
+export { othersAnsweredMs } from '../lease/majority.ts';

@@ -58,6 +58,8 @@ const LATE_ANSWER_MS = 1000;
 const SAVE_TIMEOUT_MS_MIN = 3000;
 /** A failure report counts for this many node timeouts. */
 const REPORT_VALIDITY = 2;
+const OWN_VOTE =
+  'This node has voted for its own replica, and takes no writes until it learns the outcome. If that replica is gone for good, remove it with CLUSTER FORGET';
 
 export interface ClusterNodeParts {
   readonly host: Host;
@@ -107,7 +109,7 @@ export class ClusterNode implements ClusterPort, Stage {
   readonly #outbox: Outbox;
   /** The replies that wait for nodes.conf. */
   readonly #waits = new PositionWaits();
-  readonly #saveFailures: RepeatFilter;
+  readonly #repeats: RepeatFilter;
   readonly #tick = (): void => this.#onBeat();
   /** Changes of the role wait until the data are loaded, because replication starts with their history. Null afterwards. */
   #earlyRoles: RoleEffect[] | null = [];
@@ -120,7 +122,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.runId = parts.runId;
     const { host, config, log, clocks, turn, topology, random, facts, instruments } = parts;
     this.#pace = new SavePace(topology);
-    this.#saveFailures = new RepeatFilter(host.time);
+    this.#repeats = new RepeatFilter(host.time);
     this.events = new EventFeed(parts.runId, host.time);
     this.features = new Features(topology, parts.guard);
     this.core = new ClusterCore({
@@ -253,6 +255,8 @@ export class ClusterNode implements ClusterPort, Stage {
     this.events.noteLease(this.holdsLease);
     this.features.tick();
     this.#input({ kind: 'tick' });
+    const isWaiting = this.core.mayHaveSuccessor && !this.core.hasSteppedDown;
+    if (isWaiting && this.#repeats.passes('own vote')) this.#parts.log.warning(OWN_VOTE);
   }
 
   /** Whether the write lease is open, or durable writes stand in for it; null for a node without slots. */
@@ -319,7 +323,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#outbox.dropPromises();
     this.#waits.failed();
     this.#input({ kind: 'saveFailed', reason });
-    if (!this.#saveFailures.passes('save')) return;
+    if (!this.#repeats.passes('save')) return;
     log.warning(
       `Can't update cluster config file ${file.path}: ${reason}. ` +
         'Until it can be saved this node serves its clients, but gives no votes and takes no changes of the cluster.',
