@@ -20,7 +20,6 @@ const UINT32_MAX = 2 ** 32 - 1;
 
 export const FILTER: ValueType = {
   name: 'MBbloom--',
-  isValid: isValidFilter,
   rdb: { version: RDB_VERSION, save, load },
 };
 

@@ -24,7 +24,8 @@ export type Form = (typeof Form)[keyof typeof Form];
  * A list has it whenever it is called a quicklist.
  */
 export const LARGE_ENCODING = 0x80;
-const FORM_MASK = 0x7f;
+/** The other bits of the first byte belong to the type. */
+export const FORM_MASK = 0x03;
 
 const TREE_COUNT_AT = 1;
 const MEMORY_AT = 2;

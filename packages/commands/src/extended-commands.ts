@@ -1,6 +1,7 @@
 // The commands and types of a server that has extensions.
 
 import type { Extension } from '@slotmesh/extension';
+import { versionedNames } from '@slotmesh/rdb/internal';
 import { DataTypes, spareKind } from './data/registry/data-type.ts';
 import type { ServedCommands } from './engine/processor.ts';
 import { checkExtensions } from './extensions/check-extension.ts';
@@ -30,6 +31,11 @@ export function commandsWith(extensions: readonly Extension[]): ServedCommands {
   }
   cached.served ??= build(extensions);
   return cached.served;
+}
+
+/** What a replica announces for an extension: its name, and each version that its types read. */
+export function announcedNames({ name, types = [] }: Extension): string[] {
+  return [name, ...types.flatMap((type) => versionedNames(type.name, type.version ?? 0))];
 }
 
 function build(extensions: readonly Extension[]): ServedCommands {

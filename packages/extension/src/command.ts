@@ -1,4 +1,5 @@
 import type { ArgumentValues, NamedArguments } from './arguments.ts';
+import type { Execute } from './execute.ts';
 import type { Reply } from './reply.ts';
 
 /** A command. It counts as a write if one of its keys is writable. */
@@ -11,7 +12,8 @@ export interface Command<Args extends NamedArguments = NamedArguments> {
   readonly args: Args;
   /**
    * Equal arguments and values always give equal results, also in later versions of the extension. Replicas and the append-only file then
-   * get the command itself, unless it has read the time. By default they get the bytes that it has changed.
+   * get the command itself, unless it has read the time, has run other commands, or has written a type with a `version` and without `rdb`.
+   * By default they get the bytes that it has changed.
    */
   readonly isDeterministic?: boolean;
   /** The command only removes data, so it also runs while memory is above `maxmemory`. */
@@ -35,6 +37,14 @@ export interface Call {
   readonly protocol: 2 | 3;
   /** The command comes from a primary or a file. It has been accepted before, so a limit of cost must not refuse it. */
   readonly isReplayed: boolean;
+  /**
+   * Runs an ordinary command on the handler's keys, with the client's rights: `execute('HSET', key, 'name', name)`. An error reply is
+   * thrown as a `CommandError`, and so is a string in the reply that is not UTF-8. Values that the handler has opened under these keys
+   * have to be opened again.
+   */
+  readonly execute: Execute<string>;
+  /** The same, with bytes for the strings of the reply. */
+  readonly executeBinary: Execute<Uint8Array>;
 }
 
 /** Returns the command. TypeScript infers the types of the handler's arguments from `args`. */

@@ -4,7 +4,7 @@ import type { ValueType } from './value-type.ts';
 /** What a server loads. It is trusted code, with all rights of the process. */
 export interface Extension {
   /** The version of this package's interface. A server refuses one that it does not know. */
-  readonly apiVersion: 1;
+  readonly apiVersion: 1 | 2;
   /** Letters, digits, `-` and `_`. MODULE LIST, INFO and errors show it. */
   readonly name: string;
   /** A whole number for MODULE LIST; 1 by default. */
@@ -18,5 +18,7 @@ export interface Extension {
 
 /** Completes an extension. A file for `loadmodule` exports it as its default. */
 export function defineExtension(extension: Omit<Extension, 'apiVersion'>): Extension {
-  return { apiVersion: 1, ...extension };
+  // A server that knows only 1 would store the values without their versions.
+  const hasVersions = extension?.types?.some?.((type) => type?.version !== undefined);
+  return { apiVersion: hasVersions ? 2 : 1, ...extension };
 }

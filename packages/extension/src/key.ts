@@ -24,7 +24,7 @@ export interface WritableKey extends Key {
   create(type: ValueType, length?: number): WritableValue;
   /** Stores an ordinary string; a text as UTF-8. Keeps the expiry. */
   setString(value: Uint8Array | string): void;
-  /** Sets the expiry of an existing key in Unix milliseconds, or removes it with null. */
+  /** Sets the expiry in Unix milliseconds, or removes it with null. A missing key gets it if the handler creates the key afterwards. */
   expireAt(timeMs: number | null): void;
   /** Deletes the key, whatever its type. Returns whether it existed. */
   delete(): boolean;

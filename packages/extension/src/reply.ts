@@ -7,7 +7,7 @@
  * | a safe integer, a bigint of 64 bits | integer | integer |
  * | another number | double | bulk string |
  * | a boolean | boolean | 1 or 0 |
- * | a `Map` | map | flat array |
+ * | a `Map`; a plain object, without its undefined members | map | flat array |
  */
 export type Reply =
   | null
@@ -18,6 +18,7 @@ export type Reply =
   | Uint8Array
   | readonly Reply[]
   | ReadonlyMap<Reply, Reply>
+  | { readonly [name: string]: Reply | undefined }
   | CommandError
   | TypedReply;
 

@@ -1,13 +1,25 @@
 import type { Value, WritableValue } from './value.ts';
 
 /**
- * A data type. Files and other nodes get the bytes of its values, so later versions of the extension have to read them. If their layout may
- * change, begin it with a version.
+ * A data type. Files and other nodes get the bytes of its values, so later versions of the extension have to read them.
  */
 export interface ValueType {
   /** What TYPE replies. The RDB format requires exactly nine letters, digits, `-` or `_`. */
   readonly name: string;
-  /** Whether the handlers can work with a value from an RDB file, or from a client's RESTORE. By default all bytes are valid. */
+  /**
+   * The version of the layout, from 1 to 31. Raise it when earlier code would misread a value. Each value carries the version that has
+   * last changed it, and a node with a lower one never gets it. A type without a version counts as 0.
+   */
+  readonly version?: number;
+  /**
+   * Fills the empty `value` from one that an earlier version has stored. It runs when a handler opens such a value, so handlers see only
+   * the present layout. `edit` stores the result. Without this function they get the old bytes. A type with `rdb` cannot have it.
+   */
+  upgrade?(old: Value, value: WritableValue, oldVersion: number): void;
+  /**
+   * Whether the handlers can work with a value. By default all bytes are valid. The server asks after each write, and when it saves or
+   * loads the value. After a small edit of a large value, it gives up on a check that reads more than a few chunks.
+   */
   isValid?(value: Value): boolean;
   /** Only to exchange data with a module of Redis: its format in RDB files and DUMP. By default they hold the bytes as one string. */
   readonly rdb?: RdbFormat;

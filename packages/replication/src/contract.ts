@@ -271,7 +271,7 @@ export interface ReplicationOptions {
     /** For simulations: new blocks have this size, and each full one is offered to `park`. */
     readonly blockBytes?: number | undefined;
   };
-  /** The names of this node's extensions, which it announces to its primary. */
+  /** The names of this node's extensions, and `TYPE@VERSION` for each version that their types read. It announces them to its primary. */
   readonly extensions?: readonly string[];
   /** Extensions that all replicas have as modules, although they do not announce them. */
   readonly replicaModules?: readonly string[];

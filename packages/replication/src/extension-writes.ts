@@ -4,6 +4,8 @@
 //
 //   - While such a replica is online, a primary refuses the write.
 //   - Otherwise the write ends the replica's link, and it needs a full synchronization. It refuses a snapshot that has the value.
+//
+// Each version of a type counts as an extension of its own.
 
 import type { Context } from './context.ts';
 import type { Replica } from './replica.ts';
@@ -34,7 +36,11 @@ export class ExtensionWrites {
       const isOnline = this.#context.isPrimary && replica.isStreaming;
       if (!isOnline || !this.#lacks(replica, extension, isPatch)) continue;
       const address = `${replica.host}:${replica.listeningPort}`;
-      return `ERR the replica ${address} has not announced the extension ${extension}, and would lose this write`;
+      const [type, version] = extension.split('@');
+      const lack = version
+        ? `the type ${type} in version ${version}`
+        : `the extension ${extension}`;
+      return `ERR the replica ${address} has not announced ${lack}, and would lose this write`;
     }
     this.#marks[isPatch ? 1 : 0].offsets.set(extension, PENDING);
     this.#hasPending = true;

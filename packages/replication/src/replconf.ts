@@ -8,7 +8,7 @@ import { argumentText, errorReply, parseInteger } from './text.ts';
 
 const NODE_ID = /^[0-9a-f]{40}$/;
 const VERSION = /^(\d+)\.\d+\.\d+$/;
-const EXTENSION = /^extension:[\w-]{1,64}$/;
+const EXTENSION = /^extension:[\w-]{1,64}(@\d{1,4})?$/;
 const EXTENSIONS_MAX = 1024;
 const NOT_AN_INTEGER = 'value is not an integer or out of range';
 

@@ -11,6 +11,7 @@ import { Tree } from '../tree/tree.ts';
 import {
   beginTreeChange,
   endTreeChange,
+  FORM_MASK,
   Form,
   formOf,
   openTree,
@@ -154,7 +155,9 @@ export class Blobs {
     const leaf = this.#allocate(bytes.length);
     this.#blocks.bytes(leaf).set(bytes, this.#startOf(leaf));
     cell.resize(treeValueBytes(1));
+    const flags = cell.bytes[cell.start] & ~FORM_MASK;
     writeTreeHead(cell.bytes, cell.start, 1);
+    cell.bytes[cell.start] |= flags;
     this.#tree.open(leaf, 0, bytes.length);
     return ownedBytes;
   }

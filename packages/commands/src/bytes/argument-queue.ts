@@ -11,7 +11,10 @@ const CHUNK_BYTES_MAX = 1024 * 1024;
 const LENGTH_BYTES_MAX = 5;
 const HEADER_BYTES_MAX = 21;
 const FIRST_ARGUMENTS = 16;
+/** A larger chunk is freed when its queue is emptied. */
+const KEPT_CHUNK_BYTES = 64 * 1024;
 const MORE = 0x80;
+const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 class Chunk {
   readonly bytes: Uint8Array;
@@ -35,7 +38,7 @@ class Chunk {
   }
 }
 
-/** A list that only grows. Each record has arguments, and a `kind` and a `number` for the caller: safe integers that are not negative. */
+/** A list that grows until it is emptied. Each record has arguments, and a `kind` and a `number` for the caller: safe integers that are not negative. */
 export class ArgumentQueue {
   /** The number of records. */
   length = 0;
@@ -61,9 +64,20 @@ export class ArgumentQueue {
     chunk.writeRange(bytes, start, end);
   }
 
-  /** A reader that stands before the first record. */
-  read(): QueueReader {
-    return new QueueReader(this.#first);
+  /** A reader that stands before the first record. Pass one to save its allocation. */
+  read(reader: QueueReader = new QueueReader()): QueueReader {
+    return reader.open(this.#first);
+  }
+
+  /** Keeps the last chunk for the next records, so the bytes of earlier ones change. */
+  clear(): void {
+    const last = this.#last;
+    const kept = last !== null && last.bytes.length <= KEPT_CHUNK_BYTES ? last : null;
+    if (kept !== null) kept.used = 0;
+    this.#first = kept;
+    this.#last = kept;
+    this.length = 0;
+    this.heldBytes = kept?.bytes.length ?? 0;
   }
 
   #begin(kind: number, number: number, count: number, bytes: number): Chunk {
@@ -92,17 +106,19 @@ export class ArgumentQueue {
 /** One record of an {@link ArgumentQueue} at a time. The fields change with {@link next}; the bytes never do. */
 export class QueueReader implements Arguments {
   count = 0;
-  buffer: Uint8Array;
+  buffer: Uint8Array = NO_BYTES;
   starts: Int32Array = new Int32Array(FIRST_ARGUMENTS);
   ends: Int32Array = new Int32Array(FIRST_ARGUMENTS);
   kind = 0;
   number = 0;
-  #chunk: Chunk | null;
+  #chunk: Chunk | null = null;
   #at = 0;
 
-  constructor(first: Chunk | null) {
+  open(first: Chunk | null): this {
     this.#chunk = first;
-    this.buffer = first?.bytes ?? new Uint8Array(0);
+    this.#at = 0;
+    this.buffer = first?.bytes ?? NO_BYTES;
+    return this;
   }
 
   /** Moves to the next record; false if there is none. */

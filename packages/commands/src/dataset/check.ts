@@ -1,25 +1,31 @@
 // Reads an RDB file without storing anything, to learn whether this server can load it before the old data are deleted.
 
+import { Collections } from '@slotmesh/collections';
 import {
+  type RdbEntry,
   type RdbEntryHead,
   type RdbEntryVisitor,
   RdbReader,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
 import type { DataTypes } from '../data/registry/data-type.ts';
-import { lackOf } from '../data/registry/module-format.ts';
+import { CollectionLoader } from './collection-loader.ts';
 import { keyRefusal, refuseModuleData } from './errors.ts';
 import { DATASET_LIMITS } from './limits.ts';
 import { isImportMark } from './unfinished-import.ts';
 
 /**
- * Finds damage, unknown versions and types, data of modules that it has no type for, and databases that the server does not have. Duplicates, functions that
+ * Finds damage, unknown versions and types, values of modules that no type here takes, and databases that the server does not have. Duplicates, functions that
  * do not compile and a lack of memory show only when the file is loaded.
  */
 export class DatasetCheck {
   readonly #types: DataTypes;
   readonly #databaseCount: number;
   readonly #reader: RdbReader;
+  #scratch: Collections | null = null;
+  #values: CollectionLoader | null = null;
+  /** The load of a module's value that has paused. */
+  #trial: Generator<void, void> | null = null;
 
   constructor(types: DataTypes, databaseCount: number) {
     this.#types = types;
@@ -50,21 +56,30 @@ export class DatasetCheck {
   }
 
   get isPaused(): boolean {
-    return this.#reader.isPaused;
+    return this.#trial !== null || this.#reader.isPaused;
   }
 
   resume(): void {
-    const reader = this.#reader;
-    for (let event = reader.next(); event !== null; event = reader.next()) {
+    while (this.#trial?.next().done !== false) {
+      this.#trial = null;
+      const event = this.#reader.next();
+      if (event === null) return;
       if (event.kind === 'moduleAux' && !isImportMark(event)) refuseModuleData(event);
-      if (event.kind !== 'entry') continue;
-      const type = event.value.type === 'module' ? this.#types.named(event.value.name) : undefined;
-      if (type === undefined) {
-        const lack = event.value.type === 'module' ? lackOf(event.value) : null;
-        throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type, lack);
-      }
-      this.#checkDatabase(event, type.name);
+      if (event.kind === 'entry') this.#trial = this.#tryLoad(event);
     }
+  }
+
+  /** Only its type can judge the value of a module. It is loaded into memory of this check, and dropped. */
+  *#tryLoad(entry: RdbEntry): Generator<void, void> {
+    const { value } = entry;
+    this.#scratch ??= new Collections({ low: 0, high: 0 });
+    this.#values ??= new CollectionLoader(this.#types, this.#scratch);
+    if (value.type !== 'module' || !(yield* this.#values.moduleInSlices(value))) {
+      throw keyRefusal('UNSUPPORTED_VALUE', entry, value.type, this.#values.lack);
+    }
+    this.#checkDatabase(entry, value.name);
+    this.#values.discard();
+    this.#scratch.blocks.reclaim(Number.POSITIVE_INFINITY);
   }
 
   /** The input is over. @throws RdbError if the file is not */

@@ -18,7 +18,8 @@ import type {
   ModuleLoad,
   ModuleLoader,
 } from '../data/registry/data-type.ts';
-import { lackOf } from '../data/registry/module-format.ts';
+import { lackOf, replicaRefusal } from '../data/registry/module-format.ts';
+import type { ReplicationPort } from '../ports/replication-port.ts';
 
 const INTSET_COUNT_AT = 4;
 
@@ -67,11 +68,19 @@ export class CollectionLoader implements RdbCollectionVisitor {
   }
 
   *moduleInSlices(stored: RdbModule): ModuleLoad {
-    this.lack = this.types.named(stored.name) === undefined ? lackOf(stored) : null;
+    this.lack = lackOf(stored, this.types.named(stored.name));
     if (this.lack !== null) return false;
     this.begin(stored.name);
     const loader = this.#loaders[this.kind] as ModuleLoader;
     return (yield* loader.module(stored, this.value)) && !this.#isEmpty;
+  }
+
+  /** If a replica lacks the extension of the loaded value: discards the value, and returns the error. */
+  refusalBy(replication: ReplicationPort | null): string | null {
+    const type = this.types.of(this.kind);
+    const refusal = replicaRefusal(replication, type, type.versionOf?.(this.value) ?? 0, false);
+    if (refusal !== null) this.discard();
+    return refusal;
   }
 
   begin(name: string): void {

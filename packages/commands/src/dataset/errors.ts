@@ -55,6 +55,20 @@ export function keyRefusal(
   return new DatasetError(code, reason === null ? message : `${message}: ${reason}`, key, type);
 }
 
+/** A type has thrown while it saved the value of a key. */
+export function saveFailure(
+  { keyBytes, keyStart, keyEnd }: Pick<RdbEntryHead, 'keyBytes' | 'keyStart' | 'keyEnd'>,
+  thrown: unknown,
+): DatasetError {
+  const key = copyBytes(keyBytes, keyStart, keyEnd);
+  const reason = (thrown as Error | null)?.message ?? thrown;
+  return new DatasetError(
+    'UNSUPPORTED_VALUE',
+    `the key ${shownKey(key)} cannot be saved: ${reason}`,
+    key,
+  );
+}
+
 export function refuseModuleData(data: RdbModuleAux): void {
   if (isEmptyModuleAux(data)) return;
   throw new DatasetError('UNSUPPORTED_PART', `data of module ${data.name} cannot be loaded`);

@@ -17,7 +17,6 @@ import type { Arguments } from '@slotmesh/resp';
 import type { DataTypes, SaveFormat } from '../data/registry/data-type.ts';
 import { Rebuilder } from '../data/registry/rebuilder.ts';
 import { Slicer } from '../data/registry/slices.ts';
-import type { ReplicationPort } from '../ports/replication-port.ts';
 import { CollectionLoader } from './collection-loader.ts';
 import { rdbVersionOf } from './data-format.ts';
 import { DATASET_LIMITS } from './limits.ts';
@@ -72,15 +71,6 @@ export class Payloads extends CollectionLoader {
     } finally {
       if (!isLoaded) this.discard();
     }
-  }
-
-  /** If a replica lacks the extension of the loaded value: discards the value, and returns the error. */
-  refusalBy(replication: ReplicationPort | null): string | null {
-    const { extension } = this.types.of(this.kind);
-    const refusal = extension && replication?.admitExtension?.(extension, false);
-    if (!refusal) return null;
-    this.discard();
-    return refusal;
   }
 
   /** Gives the loaded value to a key. */

@@ -17,6 +17,7 @@ import {
 import { IMPORT_RECORD_FIELD, isUnfinished } from '../services/import-state.ts';
 import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
 import { BYTES_PER_ENTRY, countKeys, DatasetWalk, entrySize } from './dataset-walk.ts';
+import { saveFailure } from './errors.ts';
 import { importField, type NamedSlots } from './import-fields.ts';
 import type { EntryBytes, KeptEntry } from './kept-entries.ts';
 import { writeImportMark } from './unfinished-import.ts';
@@ -165,7 +166,7 @@ export class DatasetWriter {
     if (this.#isClosed) return false;
     const walk = this.#walk;
     this.#writer.hurry(this.isHurried);
-    for (let left = Math.max(1, count); left > 0; ) {
+    for (let left = Math.max(1, count); left > 0 && this.#failure === null; ) {
       if (this.#slices !== null) {
         this.#writeSlice();
         left -= SLICE_ELEMENTS;
@@ -180,6 +181,7 @@ export class DatasetWriter {
         return false;
       } else if (walk.step(left)) break;
     }
+    if (this.#failure !== null) throw this.#failure;
     return true;
   }
 
@@ -241,7 +243,12 @@ export class DatasetWriter {
       const rdbType = type.rdbType(this.#cell, this.#format);
       const encoder = writer.begin(rdbType, keyBytes, keyStart, keyEnd, expireAtMs);
       const out = new Slicer(encoder, rdbType, true);
-      for (const _slice of type.save(this.#cell, out, this.#collections) ?? []);
+      try {
+        for (const _slice of type.save(this.#cell, out, this.#collections) ?? []);
+      } catch (error) {
+        // A command that is about to change the entry must not fail with the snapshot.
+        this.#failure ??= saveFailure(entry, error);
+      }
     }
     this.#setAside();
   }
@@ -274,7 +281,13 @@ export class DatasetWriter {
     const encoder = this.#writer.beginEntry(rdbType, entry.expireAtMs);
     yield* new Slicer(encoder, rdbType, false).string(keyBytes, 0, keyBytes.length) ?? [];
     if (held !== null) yield* encoder.longString(held);
-    else yield* type.save(cell, new Slicer(encoder, rdbType, false), this.#collections) ?? [];
+    else {
+      try {
+        yield* type.save(cell, new Slicer(encoder, rdbType, false), this.#collections) ?? [];
+      } catch (error) {
+        this.#failure ??= saveFailure(entry, error);
+      }
+    }
     this.#writtenKeys++;
   }
 

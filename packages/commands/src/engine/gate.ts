@@ -4,6 +4,7 @@
 //
 //   the command of a client, and EXEC with its queue    redirection, then isPaused and isHeld
 //   a command inside a script or a transaction          inner
+//   a command inside the handler of an extension        inHandler
 //   the command of a blocked client that is woken       woken
 //
 // The answer is one of three: the command runs, its client waits, or it gets an error. The permissions of its user come first (admission.ts
@@ -304,6 +305,12 @@ export class Gate {
     if ((flags & CHANGES) !== 0 || (script === null && !canBeUndone(command)))
       unit.hasEffects = true;
     return null;
+  }
+
+  /** Such a command uses only keys with which the handler's own command has passed, and is never paused. So only the permissions are left. */
+  inHandler(session: Session, command: Command, args: Arguments): string | null {
+    const { rights } = session;
+    return rights && this.#server.access.handlerRefusal(session, rights, command, args);
   }
 
   #stateRefusal(session: Session, command: Command, script: ScriptRights | null): string | null {

@@ -67,7 +67,7 @@ const ALSO_RUN: ReadonlySet<string> = new Set([
 ]);
 /** Errors that are caused by the words of a command, and not by the data that it meets. */
 const NOT_UNDERSTOOD =
-  /^ERR (syntax error|unknown|unsupported|unrecognized|wrong number of arg|invalid stream ID|DB index|DUMP payload|bad data format)|not allowed in cluster mode|cluster support disabled/i;
+  /^ERR (syntax error|unknown|unsupported|unrecognized|wrong number of arg|invalid stream ID|DB index|DUMP payload|bad data format|the extension \S+ has failed)|lacks the type|not allowed in cluster mode|cluster support disabled/i;
 
 interface PausedScript {
   readonly command: Command;
@@ -240,7 +240,7 @@ export class FileReplay implements Replay {
 
 /** Whether the server that wrote the command would have executed it. */
 function losesWrite(name: string, error: string): boolean {
-  if (name === 'cluster|import') return true;
+  if (name === 'cluster|import' || name === 'slotmesh.patch') return true;
   if (name === 'function|load' || name === 'function|restore') return !/already exists/.test(error);
   return [DATABASE_FULL, COMMAND_FAILED].includes(error) || NOT_UNDERSTOOD.test(error);
 }

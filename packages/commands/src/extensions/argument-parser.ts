@@ -1,20 +1,22 @@
 // Hot path: turns the arguments of a call into the values that its handler has declared; bench in apps/node/bench/bloom.bench.ts.
 
 import { type Argument, CommandError, type NamedArguments } from '@slotmesh/extension';
-import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';
+import type { Arguments } from '@slotmesh/resp';
+import { integerOf, isWord, latin1Of, sameBytes } from '../bytes/bytes.ts';
 import { parseDouble } from '../bytes/doubles.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR } from '../data/errors.ts';
 import { requireWorkingMemory } from '../data/results/working-memory.ts';
 import type { CallScope } from './call-scope.ts';
 import { widthOf } from './command-rows.ts';
 import { OpenKey } from './open-key.ts';
+import { utf8Text } from './utf8.ts';
 
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 /** Estimates of the JavaScript heap that an argument takes. */
 const ARGUMENT_BYTES = 100;
 const KEY_BYTES = 600;
-
-let utf8: InstanceType<typeof TextDecoder> | undefined;
+/** More keys are found by a map. */
+const COMPARED_KEYS_MAX = 8;
 
 /** The position in the arguments of one call, and the keys that were met. */
 export class ArgumentCursor {
@@ -53,19 +55,33 @@ export class ArgumentCursor {
   key(isWritable: boolean): OpenKey {
     const { scope, keys } = this;
     const key = new OpenKey(scope, this.at++, isWritable);
-    if (keys.length > 0) {
+    const known = keys.length === 0 ? undefined : this.keyNamed(scope.args, key.argument);
+    if (known !== undefined) {
+      known.isWritable ||= isWritable;
+      return known;
+    }
+    if (keys.length >= COMPARED_KEYS_MAX) {
       const name = latin1Of(scope.args, key.argument);
       this.countHeap(KEY_BYTES + name.length);
-      this.#keysByName ??= new Map([[latin1Of(scope.args, keys[0].argument), keys[0]]]);
-      const known = this.#keysByName.get(name);
-      if (known !== undefined) {
-        known.isWritable ||= isWritable;
-        return known;
-      }
+      this.#keysByName ??= new Map(keys.map((one) => [latin1Of(scope.args, one.argument), one]));
       this.#keysByName.set(name, key);
     }
     keys.push(key);
     return key;
+  }
+
+  /** The key of this call that argument `i` of a command names. */
+  keyNamed(args: Arguments, i: number): OpenKey | undefined {
+    if (this.#keysByName !== null) return this.#keysByName.get(latin1Of(args, i));
+    const { buffer, starts, ends } = this.scope.args;
+    const start = args.starts[i];
+    const end = args.ends[i];
+    for (const key of this.keys) {
+      const at = starts[key.argument];
+      const isAsLong = ends[key.argument] - at === end - start;
+      if (isAsLong && sameBytes(buffer, at, args.buffer, start, end)) return key;
+    }
+    return undefined;
   }
 
   /** Not `subarray`, which returns a Buffer if the input is one. */
@@ -191,17 +207,16 @@ function argumentParser(name: string, argument: Argument, following: Following):
 }
 
 function parseText(name: string, cursor: ArgumentCursor): string {
-  const bytes = cursor.bytes();
-  if (bytes.length > TEXT_BYTES_MAX) {
+  const { buffer, starts, ends } = cursor.scope.args;
+  const i = cursor.at++;
+  const length = ends[i] - starts[i];
+  if (length > TEXT_BYTES_MAX) {
     throw new CommandError(`ERR ${name} is longer than ${TEXT_BYTES_MAX} bytes`);
   }
-  cursor.countHeap(2 * bytes.length);
-  utf8 ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  try {
-    return utf8.decode(bytes);
-  } catch {
-    throw new CommandError(`ERR ${name} is not valid UTF-8`);
-  }
+  cursor.countHeap(2 * length);
+  const text = utf8Text(buffer, starts[i], ends[i]);
+  if (text === null) throw new CommandError(`ERR ${name} is not valid UTF-8`);
+  return text;
 }
 
 function bounded(

@@ -3,6 +3,7 @@
 import { writeBytes } from '@slotmesh/arena';
 import type { Collections, ValueCell } from '@slotmesh/collections';
 import type { WritableValue } from '@slotmesh/extension';
+import { VALUE_BYTES_MAX } from '@slotmesh/keyspace';
 
 /** Observes the changes of a value. Each replaces the bytes from `start` to `end` by `length` others. */
 export interface ValueOwner {
@@ -11,8 +12,22 @@ export interface ValueOwner {
   afterChange?(value: BlobValue, start: number, end: number, length: number): void;
 }
 
+/** Owns a value that is filled from stored data, which no setting may refuse. */
+export const LOADER: ValueOwner = {
+  beforeChange(value, start, end, length) {
+    if (value.length - (end - start) + length > VALUE_BYTES_MAX) {
+      throw new RangeError('the value is too large');
+    }
+  },
+};
+
 /** In the first byte of the cell: more bytes of the value will arrive from another node. No code of an extension sees such a value. */
 const PARTIAL = 0x80;
+/** The five bits below it have the version of the type that has last changed the value. */
+const VERSION_SHIFT = 2;
+export const VERSION_MAX = 31;
+/** Thrown when {@link BlobValue.chunksLeft} is used up. */
+const READ_LIMIT = new RangeError('the check has read too much of the value');
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 const NUMBER_BYTES: Uint8Array = new Uint8Array(8);
@@ -20,6 +35,9 @@ const NUMBER = new DataView(NUMBER_BYTES.buffer);
 /** Writes have their own buffer, because a snapshot may read numbers of the old value in the middle of a change. */
 const WRITTEN_BYTES: Uint8Array = new Uint8Array(8);
 const WRITTEN = new DataView(WRITTEN_BYTES.buffer);
+/** No chunk, and so no view, is longer. */
+export const CHUNK_BYTES: number = 16 * 1024;
+const SPLICED_BYTES: Uint8Array = new Uint8Array(CHUNK_BYTES);
 
 export class BlobValue implements WritableValue {
   readonly cell: ValueCell;
@@ -28,11 +46,15 @@ export class BlobValue implements WritableValue {
   length: number;
   /** A change has begun and has not finished, for example because the stack was exhausted. */
   isTorn = false;
+  /** Reads fail after this many further chunks. Negative: no limit. */
+  chunksLeft = -1;
   readonly #blobs: Collections['blobs'];
   /** The chunk that was used last. */
   readonly #chunk = { bytes: NO_BYTES, offset: 0, from: 0, to: 0 };
   #ownsChunk = false;
   #isClosed = false;
+  /** {@link chunkAt} has given out a view, which the bytes of a splice may be. */
+  #hasViews = false;
 
   constructor({ blobs }: Collections, cell: ValueCell, owner: ValueOwner | null = null) {
     if (cell.end === cell.start) blobs.create(cell);
@@ -63,12 +85,25 @@ export class BlobValue implements WritableValue {
     return (bytes[i] | (bytes[i + 1] << 8) | (bytes[i + 2] << 16) | (bytes[i + 3] << 24)) >>> 0;
   }
 
+  getBigInt64(at: number): bigint {
+    return this.#number(at, 8).getBigInt64(0, true);
+  }
+
+  getBigUint64(at: number): bigint {
+    return this.#number(at, 8).getBigUint64(0, true);
+  }
+
+  getFloat32(at: number): number {
+    return this.#number(at, 4).getFloat32(0, true);
+  }
+
   getFloat64(at: number): number {
     return this.#number(at, 8).getFloat64(0, true);
   }
 
   slice(start = 0, end: number = this.length): Uint8Array {
     this.#check(start, end);
+    if (this.chunksLeft >= 0) this.#countChunks(Math.floor((end - start) / CHUNK_BYTES));
     const copy = new Uint8Array(end - start);
     this.copyTo(copy, 0, start, end);
     return copy;
@@ -77,6 +112,7 @@ export class BlobValue implements WritableValue {
   chunkAt(at: number): Uint8Array {
     this.#check(at, at + 1);
     this.#locate(at, false);
+    this.#hasViews = true;
     const { bytes, offset, to } = this.#chunk;
     return bytes.subarray(offset + at, offset + to);
   }
@@ -94,6 +130,21 @@ export class BlobValue implements WritableValue {
     this.#change(at, at + 4, WRITTEN_BYTES, 4);
   }
 
+  setBigInt64(at: number, value: bigint): void {
+    WRITTEN.setBigInt64(0, value, true);
+    this.#change(at, at + 8, WRITTEN_BYTES, 8);
+  }
+
+  setBigUint64(at: number, value: bigint): void {
+    WRITTEN.setBigUint64(0, value, true);
+    this.#change(at, at + 8, WRITTEN_BYTES, 8);
+  }
+
+  setFloat32(at: number, value: number): void {
+    WRITTEN.setFloat32(0, value, true);
+    this.#change(at, at + 4, WRITTEN_BYTES, 4);
+  }
+
   setFloat64(at: number, value: number): void {
     WRITTEN.setFloat64(0, value, true);
     this.#change(at, at + 8, WRITTEN_BYTES, 8);
@@ -101,7 +152,9 @@ export class BlobValue implements WritableValue {
 
   splice(start: number, end: number, bytes: Uint8Array): void {
     if (!isBytes(bytes)) throw new TypeError('splice takes a Uint8Array');
-    this.#change(start, end, bytes, bytes.length);
+    const mayOverlap = this.#hasViews && bytes.length <= CHUNK_BYTES;
+    const source = mayOverlap ? keptCopy(bytes) : bytes;
+    this.#change(start, end, source, bytes.length);
   }
 
   resize(length: number): void {
@@ -117,9 +170,22 @@ export class BlobValue implements WritableValue {
   }
 
   set isPartial(isPartial: boolean) {
+    this.#setBits(PARTIAL, isPartial ? PARTIAL : 0);
+  }
+
+  get version(): number {
+    return versionOf(this.cell);
+  }
+
+  set version(version: number) {
+    if (version !== this.version)
+      this.#setBits(VERSION_MAX << VERSION_SHIFT, version << VERSION_SHIFT);
+  }
+
+  #setBits(mask: number, bits: number): void {
     const { cell } = this;
     cell.resize(cell.end - cell.start);
-    cell.bytes[cell.start] = (cell.bytes[cell.start] & ~PARTIAL) | (isPartial ? PARTIAL : 0);
+    cell.bytes[cell.start] = (cell.bytes[cell.start] & ~mask) | bits;
   }
 
   *chunks(): Generator<Uint8Array> {
@@ -212,9 +278,15 @@ export class BlobValue implements WritableValue {
   #locate(at: number, willChange: boolean): void {
     const chunk = this.#chunk;
     if (at >= chunk.from && at < chunk.to && (this.#ownsChunk || !willChange)) return;
+    if (this.chunksLeft >= 0) this.#countChunks(1);
     // A position such as -0 would make V8 store the fields of all trees as doubles.
     this.#blobs.locate(this.cell, at | 0, chunk, willChange);
     this.#ownsChunk = willChange;
+  }
+
+  #countChunks(count: number): void {
+    this.chunksLeft = Math.max(0, this.chunksLeft - count);
+    if (this.chunksLeft === 0) throw READ_LIMIT;
   }
 
   #check(start: number, end: number): void {
@@ -225,9 +297,22 @@ export class BlobValue implements WritableValue {
 
   /** Apart from the check: where V8 inlines two of these messages, it converts their numbers to text before the condition. */
   #refuse(start: number, end: number): never {
-    if (this.#isClosed) throw new TypeError('the value was replaced, or its call has ended');
+    if (this.#isClosed)
+      throw new TypeError(
+        'the value was replaced, a command has used its key, or its call has ended',
+      );
     throw new RangeError(`the bytes ${start} to ${end} are not in a value of ${this.length} bytes`);
   }
+}
+
+/** Valid until the next call. */
+function keptCopy(bytes: Uint8Array): Uint8Array {
+  writeBytes(SPLICED_BYTES, 0, bytes, 0, bytes.length);
+  return SPLICED_BYTES;
+}
+
+export function versionOf({ bytes, start }: ValueCell): number {
+  return (bytes[start] >> VERSION_SHIFT) & VERSION_MAX;
 }
 
 /** Test runners give an extension another `Uint8Array` class than the server has. */

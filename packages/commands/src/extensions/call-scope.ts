@@ -1,45 +1,49 @@
 // Hot path: what the keys of one call of a handler share; bench in apps/node/bench/bloom.bench.ts.
 
 import { BufferCell } from '@slotmesh/collections';
-import { type Call, CommandError } from '@slotmesh/extension';
+import { CommandError } from '@slotmesh/extension';
 import type { Arguments } from '@slotmesh/resp';
-import { DATABASE_FULL } from '../data/errors.ts';
+import { DATABASE_FULL, type HalfChangedError } from '../data/errors.ts';
 import type { CommandContext } from '../engine/context.ts';
-import { EditLog } from './edit-log.ts';
+import { EDITS } from './edit-log.ts';
 
 /** Any command may exceed `maxmemory` by the size of its arguments. A handler may allocate this much more without a check. */
 const UNCHECKED_BYTES = 1024 * 1024;
 
-/** Handlers neither pause nor nest, so one log serves all servers. */
-const EDITS = new EditLog();
+/** For the first new value of a call. Null while a call uses it. */
+let spareCell: BufferCell | null = new BufferCell();
 
-export class CallScope implements Call {
+export class CallScope {
   readonly context: CommandContext;
   readonly args: Arguments;
-  readonly edits: EditLog = EDITS;
+  /** The keyspace notification for changes through the keys' own methods. */
+  readonly event: string | null;
+  /** Where the edits of this call begin in their log. */
+  readonly firstEdit: number = EDITS.length;
+  /** The call has opened a level of the undo log. */
+  hasUndoLevel = false;
+  /** Data are half changed. The process has to end, also if the handler catches the error. */
+  fatalError: HalfChangedError | null = null;
   /** Running the command again elsewhere would have the same result. */
   isRepeatable: boolean;
   isClosed = false;
   editCount = 0;
   /** The argument whose key the database has found last; 0 = none. */
   foundArgument = 0;
-  #usesDraft = false;
+  #cell: BufferCell | null = null;
   #grownBytes = 0;
   #roomBytes: number | null = null;
 
-  constructor(context: CommandContext, args: Arguments, isDeterministic: boolean) {
+  constructor(
+    context: CommandContext,
+    args: Arguments,
+    isDeterministic: boolean,
+    event: string | null,
+  ) {
+    this.event = event;
     this.context = context;
     this.args = args;
     this.isRepeatable = isDeterministic;
-  }
-
-  get nowMs(): number {
-    this.isRepeatable = false;
-    return this.context.nowMs;
-  }
-
-  get protocol(): 2 | 3 {
-    return this.context.session.reply.protocol;
   }
 
   get isReplayed(): boolean {
@@ -48,15 +52,24 @@ export class CallScope implements Call {
 
   /** An empty cell for a new value. Most calls need one, which saves the allocation of a buffer. */
   newCell(): BufferCell {
-    if (this.#usesDraft) return new BufferCell();
-    this.#usesDraft = true;
-    return this.context.collections.draft;
+    if (spareCell === null) return new BufferCell();
+    this.#cell = spareCell;
+    spareCell = null;
+    return this.#cell;
+  }
+
+  /** From now on, the undo log holds back what others would see of this call. */
+  openUndoLevel(): void {
+    if (!this.hasUndoLevel) this.context.server.undo.open();
+    this.hasUndoLevel = true;
   }
 
   close(): void {
     this.isClosed = true;
-    this.edits.clear();
-    if (this.#usesDraft) this.context.collections.draft.clear();
+    EDITS.truncate(this.firstEdit);
+    if (this.#cell === null) return;
+    this.#cell.clear();
+    spareCell = this.#cell;
   }
 
   /** A value is about to get another length. A short command may ask for gigabytes, so the checks before the call are not enough. */

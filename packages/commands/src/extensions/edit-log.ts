@@ -15,6 +15,11 @@ export class EditLog {
   #view = new DataView(this.#bytes.buffer);
   #length = 0;
 
+  /** The position of the next edit. */
+  get length(): number {
+    return this.#length;
+  }
+
   /** To be called before the edit. */
   add(argument: number, value: BlobValue, start: number, end: number, length: number): void {
     const at = this.#length + end - start;
@@ -31,21 +36,22 @@ export class EditLog {
     this.#length = at + TRAILER_BYTES;
   }
 
-  /** Undoes all edits, the last one first. `values` are indexed by their arguments. */
-  undo(values: ReadonlyMap<number, BlobValue | null>): void {
-    while (this.#length > 0) {
+  /** Undoes the edits from a position on, the last one first. */
+  undo(position: number, valueAt: (argument: number) => BlobValue): void {
+    while (this.#length > position) {
       const at = this.#length - TRAILER_BYTES;
       const [argument, start, oldLength, length] = [0, 4, 8, 12].map((offset) =>
         this.#view.getInt32(at + offset, true),
       );
       this.#length = at - oldLength;
-      values.get(argument)!.replace(start, start + length, this.#bytes, this.#length, oldLength);
+      valueAt(argument).replace(start, start + length, this.#bytes, this.#length, oldLength);
     }
   }
 
-  clear(): void {
-    this.#length = 0;
-    if (this.#bytes.length > KEPT_BYTES) this.#reallocate(KEPT_BYTES);
+  /** The edits from a position on stay. */
+  truncate(position: number): void {
+    this.#length = position;
+    if (position === 0 && this.#bytes.length > KEPT_BYTES) this.#reallocate(KEPT_BYTES);
   }
 
   #reallocate(capacity: number): void {
@@ -55,3 +61,6 @@ export class EditLog {
     this.#view = new DataView(bytes.buffer);
   }
 }
+
+/** Handlers do not pause, and an inner one ends first. So one log serves all servers. */
+export const EDITS: EditLog = new EditLog();

@@ -1,19 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import { NOTES } from '../../test/support/notes-extension.ts';
+import { LENIENT_NOTES, NOTES } from '../../test/support/notes-extension.ts';
 import { TestNode } from '../../test/support/test-node.ts';
 import { DatasetLoader } from '../dataset/loader.ts';
 import { DatasetWriter } from '../dataset/writer.ts';
 import { commandsWith } from '../extended-commands.ts';
 
 const commands = commandsWith([NOTES]);
+const lenient = commandsWith([LENIENT_NOTES]);
 const TEXT = Array.from({ length: 150_000 }, (_, i) => i).join();
 
 /** A loader that has been offered a whole file with two such notes. */
 function loading(text) {
-  const [source, node] = [new TestNode({ commands }), new TestNode({ commands })];
+  const [source, node] = [new TestNode({ commands: lenient }), new TestNode({ commands })];
   source.connect().run('NOTE.EDIT', 'a', '0', '0', text, 'b', '0', '0', text);
   const { keyspace } = source;
-  const writer = new DatasetWriter(commands.types, keyspace.databases, keyspace.collections);
+  const writer = new DatasetWriter(lenient.types, keyspace.databases, keyspace.collections);
   while (writer.step(100));
   const parts = [];
   while (writer.length > 0) parts.push(writer.take());

@@ -1,52 +1,46 @@
 // The registration of an extension's type. RDB files and DUMP hold its values as those of a module, in one of three formats:
 //
-//   version 0          two strings: the mark of the extension, and the bytes
+//   version 0 to 31    two strings: the mark of the extension, and the bytes. The version is that of the value
 //   its own version    the parts of its `rdb` format, if it has one
-//   version 1023       as version 0, for a partial value: a node may save while a migration sends it a large value
+//   version 1023       two strings, for a partial value: a node may save while a migration sends it a large value
 
 import type { Collections, ValueCell } from '@slotmesh/collections';
 import type { RdbFormat, ValueType } from '@slotmesh/extension';
-import { VALUE_BYTES_MAX, type ValueKind } from '@slotmesh/keyspace';
+import type { ValueKind } from '@slotmesh/keyspace';
 import { type RdbModule, RdbType } from '@slotmesh/rdb';
-import { EXTENSION_MARK, moduleId, moduleParts } from '@slotmesh/rdb/internal';
+import { EXTENSION_MARK, moduleId, moduleParts, PARTIAL_VERSION } from '@slotmesh/rdb/internal';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { collectionSize, type DataType, type ModuleLoad } from '../data/registry/data-type.ts';
 import { joined, saveParts } from '../data/registry/module-format.ts';
-import { BlobValue, isBytes, type ValueOwner } from './blob-value.ts';
+import { BlobValue, isBytes, LOADER, versionOf } from './blob-value.ts';
 import { patchesOf } from './patch.ts';
+import { invalidText, isValid } from './validity.ts';
 
-export const PARTIAL_VERSION = 1023;
 /** A load may pause after it has appended this many bytes. */
 const SLICE_BYTES: number = 64 * 1024;
 
-const LOADER: ValueOwner = {
-  beforeChange(value, start, end, length) {
-    if (value.length - (end - start) + length > VALUE_BYTES_MAX) {
-      throw new RangeError('the value is too large');
-    }
-  },
-};
-
 export function registrationOf(type: ValueType, extension: string, kind: ValueKind): DataType {
-  const { name } = type;
-  const complete = type.rdb ?? plainFormat(extension, 0);
-  const partial = plainFormat(extension, PARTIAL_VERSION);
-  const [completeId, partialId] = [complete, partial].map(({ version }) => moduleId(name, version));
-  const partsOf = (value: BlobValue) => (value.isPartial ? partial : complete).save(value);
+  const { name, version = 0 } = type;
+  const plain = plainFormat(extension);
+  const complete = type.rdb ?? plain;
+  const partialId = moduleId(name, PARTIAL_VERSION);
+  const ids = Array.from({ length: version + 1 }, (_, i) => moduleId(name, type.rdb?.version ?? i));
+  const partsOf = (value: BlobValue) => (value.isPartial ? plain : complete).save(value);
 
   function* load(stored: RdbModule, cell: ValueCell, collections: Collections): ModuleLoad {
     const value = new BlobValue(collections, cell, LOADER);
     const isPartial = stored.encodingVersion === PARTIAL_VERSION;
     try {
-      const format = isPartial ? partial : complete;
+      const format = isPartial ? plain : complete;
       const pieces = format.load(moduleParts(stored), value, stored.encodingVersion) ?? [];
       for (const pause of append(value, pieces)) {
         yield pause;
         value.forgetChunk();
       }
       value.isPartial = isPartial;
-      value.owner = null;
-      return isPartial || (type.isValid?.(value) ?? true);
+      if (isPartial) return true;
+      value.version = type.rdb === undefined ? stored.encodingVersion : version;
+      return isValid(type, value, value.version);
     } catch (thrown) {
       if (value.isTorn) throw thrown;
       return false;
@@ -58,6 +52,8 @@ export function registrationOf(type: ValueType, extension: string, kind: ValueKi
   return {
     name,
     extension,
+    declared: type,
+    versionOf,
     kind,
     commands: {},
     encoding: () => 'raw',
@@ -73,7 +69,9 @@ export function registrationOf(type: ValueType, extension: string, kind: ValueKi
     rdbType: () => RdbType.module2,
     save(cell, out, collections) {
       const value = new BlobValue(collections, cell);
-      return saveParts(value.isPartial ? partialId : completeId, partsOf(value), out);
+      if (value.isPartial) return saveParts(partialId, partsOf(value), out);
+      if (!isValid(type, value, value.version)) throw new TypeError(invalidText(type));
+      return saveParts(ids[value.version], partsOf(value), out);
     },
     load: (collections) => ({ module: (stored, cell) => load(stored, cell, collections) }),
     rebuild: (cell, out, collections) =>
@@ -99,13 +97,12 @@ function* append(value: BlobValue, pieces: Iterable<Uint8Array | null>): Generat
   }
 }
 
-function plainFormat(extension: string, version: number): RdbFormat {
+function plainFormat(extension: string): Omit<RdbFormat, 'version'> {
   const mark = latin1Bytes(EXTENSION_MARK + extension);
   return {
-    version,
     save: (value) => [mark, { length: value.length, chunks: (value as BlobValue).chunks() }],
-    load([first, bytes, more], _value, storedVersion) {
-      if (storedVersion !== version || !isBytes(first) || !isBytes(bytes) || more !== undefined) {
+    load([first, bytes, more]) {
+      if (!isBytes(first) || !isBytes(bytes) || more !== undefined) {
         throw new TypeError('the value has another format');
       }
       return [bytes];

@@ -1,7 +1,7 @@
 import { arg, CommandError, defineCommand, defineExtension, reply } from '@slotmesh/extension';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { NOTE, NOTES } from '../../test/support/notes-extension.ts';
+import { LENIENT_NOTES, NOTE, NOTES } from '../../test/support/notes-extension.ts';
 import { TestNode } from '../../test/support/test-node.ts';
 import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { DatasetCheck } from '../dataset/check.ts';
@@ -274,8 +274,9 @@ test('ACL rules, scripts, WATCH, tracking and notifications see the commands', (
 
 test('payloads are checked by their type, and refused by name without it', () => {
   const { node, client, commands } = start();
-  client.run('NOTE.EDIT', 'good', '0', '0', '12', 'bad', '0', '0', Uint8Array.of(0xff));
-  const [good, bad] = ['good', 'bad'].map((key) => payloadOf(client.run('DUMP', key)));
+  const source = new TestNode({ commands: commandsWith([LENIENT_NOTES]) }).connect();
+  source.run('NOTE.EDIT', 'good', '0', '0', '12', 'bad', '0', '0', Uint8Array.of(0xff));
+  const [good, bad] = ['good', 'bad'].map((key) => payloadOf(source.run('DUMP', key)));
   expect(Buffer.from(good.subarray(0, -10)).toString('hex')).toMatchInlineSnapshot(
     `"0781b5eb2dfa7a2d7800050e736c6f746d6573683a6e6f74657305c00c00"`,
   );
@@ -318,7 +319,10 @@ const withArgs = (args, name = 'try') => ({
 
 test.each([
   [{ name: 'a b' }, 'needs a name'],
-  [{ apiVersion: 2 }, 'apiVersion is 2'],
+  [{ apiVersion: 3 }, 'apiVersion is 3'],
+  [{ types: [{ name: 'some-type', version: 32 }] }, 'up to 31'],
+  [{ types: [{ name: 'some-type', upgrade() {} }] }, 'needs a version'],
+  [{ types: [{ name: 'some-type', version: 1, upgrade() {}, rdb: {} }] }, 'cannot have upgrade'],
   [{ category: 'read' }, 'new word'],
   [{ types: [{ name: 'short' }] }, 'nine letters'],
   [{ types: [NOTE] }, 'the type test-note exists already'],

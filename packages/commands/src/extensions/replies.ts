@@ -23,10 +23,18 @@ export function writeReply(out: ReplyWriter, value: Reply): void {
 }
 
 function writeObject(out: ReplyWriter, value: TypedReply): void {
-  if (value?.kind === 'status') out.simple(value.text);
-  else if (value?.kind === 'double') out.double(value.value);
-  else if (value?.kind === 'array') writeArray(out, value.length, value.items);
-  else writeMap(out, value);
+  if (!isTyped(value)) writeMap(out, value);
+  else if (value.kind === 'status') out.simple(value.text);
+  else if (value.kind === 'double') out.double(value.value);
+  else writeArray(out, value.length, value.items);
+}
+
+/** An object with other members is data, whatever its `kind`. */
+function isTyped(value: TypedReply): boolean {
+  if (value?.kind === 'status') return 'text' in value && Object.keys(value).length === 2;
+  if (value?.kind === 'double') return 'value' in value && Object.keys(value).length === 2;
+  if (value?.kind !== 'array') return false;
+  return 'length' in value && 'items' in value && Object.keys(value).length === 3;
 }
 
 function writeArray(out: ReplyWriter, length: number, items: Iterable<Reply>): void {
@@ -40,11 +48,38 @@ function writeArray(out: ReplyWriter, length: number, items: Iterable<Reply>): v
     throw new TypeError(`an array does not have the ${length} items that it announces`);
 }
 
+function writeRecord(out: ReplyWriter, record: Readonly<Record<string, Reply | undefined>>): void {
+  const names = Object.keys(record).filter((name) => record[name] !== undefined);
+  out.map(names.length);
+  for (const name of names) {
+    out.text(name);
+    writeReply(out, record[name]!);
+  }
+}
+
+/** Test runners give an extension another `Object` than the server has. */
+function isPlain(value: unknown): value is Record<string, Reply> {
+  if (typeof value !== 'object') return false;
+  const prototype = Object.getPrototypeOf(value);
+  return (
+    prototype === Object.prototype ||
+    prototype === null ||
+    Object.getPrototypeOf(prototype) === null
+  );
+}
+
 function writeMap(out: ReplyWriter, value: unknown): void {
+  if (isPlain(value)) {
+    writeRecord(out, value);
+    return;
+  }
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
   // An async handler fails when it uses a key after its call. That must not end the process as an unhandled rejection.
   if (kind === 'Promise') (value as { catch(ignore: () => void): void }).catch(() => undefined);
-  if (kind !== 'Map') throw new TypeError(`a handler cannot return a value of the type ${kind}`);
+  if (kind !== 'Map')
+    throw new TypeError(
+      `a handler cannot return a value of the type ${kind === 'Object' ? value?.constructor.name : kind}`,
+    );
   const map = value as ReadonlyMap<Reply, Reply>;
   out.map(map.size);
   for (const [key, item] of map) {

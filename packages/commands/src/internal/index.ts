@@ -8,7 +8,7 @@ export { DatasetCommands } from '../dataset/dataset-commands.ts';
 export { DatasetLoader } from '../dataset/loader.ts';
 export { DatasetWriter } from '../dataset/writer.ts';
 export type { ServedCommands } from '../engine/processor.ts';
-export { commandsWith } from '../extended-commands.ts';
+export { announcedNames, commandsWith } from '../extended-commands.ts';
 export { ExtensionError } from '../extensions/check-extension.ts';
 export type { AutomationPort } from '../ports/automation-port.ts';
 export type { ClusterPort, CutOffPort, SentinelPort } from '../ports/cluster-port.ts';

@@ -177,6 +177,14 @@ export class Access {
       : DENIED_IN_SCRIPT + denial.message;
   }
 
+  /** For a command that the handler of an extension runs for this client. */
+  handlerRefusal(client: Session, rights: User, command: Command, args: Arguments): string | null {
+    const denial = rights.check(command, args, client.database);
+    if (denial === null) return null;
+    this.#recordDenial(client.caller ?? client, rights, denial, 'lua');
+    return `NOPERM ${denial.message}`;
+  }
+
   #recordDenial(
     client: Session,
     user: User,

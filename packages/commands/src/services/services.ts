@@ -96,7 +96,7 @@ export abstract class Services {
     this.appendOnly = ports.appendOnly ?? null;
     this.filePositions = this.appendOnly && new FilePositions(this.appendOnly, table);
     this.feed = new ChangeFeed(this.replication?.feed, this.filePositions ?? undefined);
-    this.undo = new UndoLog(this.keyspace, this.probe, expiresElements);
+    this.undo = new UndoLog(this, expiresElements);
     this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);
     this.outsideCounters = new OutsideCounters(ports);

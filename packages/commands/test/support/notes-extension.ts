@@ -36,3 +36,6 @@ export const NOTES = defineExtension({
     }),
   ],
 });
+
+/** The same without a check, to write values that the notes refuse. */
+export const LENIENT_NOTES = { ...NOTES, types: [{ name: NOTE.name }] };

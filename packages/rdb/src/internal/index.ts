@@ -11,6 +11,11 @@ export {
   extensionNameOf,
   IMPORT_MARK,
   KNOWN_EXTENSIONS,
+  PARTIAL_VERSION,
+  requirementsOf,
+  requirementText,
+  versionedName,
+  versionedNames,
 } from '../decoding/extension-names.ts';
 export { RdbExcerpts } from '../excerpt.ts';
 export { ModulePart } from '../format.ts';

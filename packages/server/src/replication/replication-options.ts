@@ -1,5 +1,6 @@
 // The directives that replication follows, in its terms.
 
+import { announcedNames } from '@slotmesh/commands/internal';
 import { IMPORT_EXTENSION } from '@slotmesh/migration/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
@@ -31,7 +32,7 @@ export function replicationOptions(
   return {
     logBuffers,
     extensions: [
-      ...(config.extensions.served.extensions?.map(({ name }) => name) ?? []),
+      ...(config.extensions.served.extensions?.flatMap(announcedNames) ?? []),
       ...(config.isOn('cluster-enabled') ? [IMPORT_EXTENSION] : []),
     ],
     replicaModules: config.words('slotmesh-replica-modules'),

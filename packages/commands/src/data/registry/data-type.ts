@@ -3,6 +3,7 @@
 
 import { type Collections, treeMemory, type ValueCell } from '@slotmesh/collections';
 import type { CommandFacts } from '@slotmesh/command-table';
+import type { ValueType } from '@slotmesh/extension';
 import type { Database, ValueKind } from '@slotmesh/keyspace';
 import type { RdbCollectionVisitor, RdbModule } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
@@ -20,6 +21,10 @@ export interface DataType {
   readonly name: string;
   /** The extension that has added the type. */
   readonly extension?: string;
+  /** The type as that extension has declared it. */
+  readonly declared?: ValueType;
+  /** The version of the declared type that a node needs for a value. */
+  versionOf?(value: ValueCell): number;
   /** Marks the type's entries in the keyspace. Never stored in a file. */
   readonly kind: ValueKind;
   /** The handlers, by the full names of their commands. */

@@ -10,7 +10,10 @@ import {
   type ModuleValue,
   moduleId,
   moduleParts,
+  PARTIAL_VERSION,
+  versionedName,
 } from '@slotmesh/rdb/internal';
+import type { ReplicationPort } from '../../ports/replication-port.ts';
 import type { DataType } from './data-type.ts';
 import type { Slicer } from './slices.ts';
 
@@ -106,8 +109,34 @@ function* checkedChunks({ length, chunks }: LongString): Generator<Uint8Array> {
   if (left !== 0) throw new RangeError(`the chunks of a string do not have its ${length} bytes`);
 }
 
-/** Why a server without its type refuses a value. */
-export function lackOf(stored: RdbModule): string {
+/** What the server lacks for a value: its type, or that version of it. Null if it has both. */
+export function lackOf(stored: RdbModule, type: DataType | undefined): string | null {
+  const { name, encodingVersion: version } = stored;
+  if (type !== undefined) {
+    const hasOwnVersion = type.declared?.rdb !== undefined || version === PARTIAL_VERSION;
+    return hasOwnVersion ? null : lackOfVersion(type, version);
+  }
   const extension = extensionNameOf(stored);
-  return `this server lacks the type ${stored.name}${extension ? ` of the extension ${extension}` : ''}`;
+  return `this server lacks the type ${name}${extension ? ` of the extension ${extension}` : ''}`;
+}
+
+export function lackOfVersion(
+  { name, extension, declared }: DataType,
+  version: number,
+): string | null {
+  if (declared === undefined || version <= (declared.version ?? 0)) return null;
+  return `this server lacks the type ${name} in version ${version}: upgrade the extension ${extension}`;
+}
+
+/** To be called before a value is written. Returns the error reply if a replica lacks its extension, or that version of its type. */
+export function replicaRefusal(
+  replication: ReplicationPort | null,
+  { name, extension }: Pick<DataType, 'name' | 'extension'>,
+  version: number,
+  isPatch: boolean,
+): string | null {
+  if (extension === undefined || replication?.admitExtension === undefined) return null;
+  const refusal = replication.admitExtension(extension, isPatch);
+  if (refusal !== null || version === 0) return refusal;
+  return replication.admitExtension(versionedName(name, version), isPatch);
 }

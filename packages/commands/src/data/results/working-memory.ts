@@ -9,7 +9,11 @@ const FREE_BYTES = 64 * 1024;
  * To be called before the first change. A command that another server has accepted is never refused.
  * @throws OverBudgetError
  */
-export function requireWorkingMemory(context: DataContext, bytes: number): void {
+export function requireWorkingMemory(
+  context: DataContext,
+  bytes: number,
+  use = 'the arguments of',
+): void {
   if (bytes <= FREE_BYTES || context.isFromPrimary || context.isReplayed) return;
-  context.budget.require(bytes, `the arguments of '${context.command.fullName}'`);
+  context.budget.require(bytes, `${use} '${context.command.fullName}'`);
 }

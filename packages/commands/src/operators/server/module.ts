@@ -1,5 +1,6 @@
 // MODULE. Clients see extensions as modules. They are trusted code, so only the configuration loads them.
 
+import { versionedName } from '@slotmesh/rdb/internal';
 import { latin1Of } from '../../bytes/bytes.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import { writeModules } from '../../generic/connection/modules.ts';
@@ -21,8 +22,11 @@ export const moduleUnloadCommand: CommandHandler = (context, args) => {
 };
 
 export function modulesSection({ server }: InfoSource): InfoFields {
-  return server.extensions.map(({ name, version = 1 }) => [
-    'module',
-    `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
-  ]);
+  return server.extensions.map(({ name, version = 1, types = [] }) => {
+    const line = `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`;
+    const names = types.flatMap((type) =>
+      type.version ? versionedName(type.name, type.version) : [],
+    );
+    return ['module', names.length === 0 ? line : `${line},types=[${names.join('|')}]`];
+  });
 }

@@ -85,8 +85,7 @@ export class SnapshotImport implements ImportTransfer {
     if (value.type !== 'module' || !entries.module(value)) {
       throw keyRefusal('UNSUPPORTED_VALUE', event, value.type, entries.lack);
     }
-    const { extension } = entries.types.of(entries.kind);
-    const refusal = extension && this.#server.replication?.admitExtension?.(extension, false);
+    const refusal = entries.refusalBy(this.#server.replication);
     if (refusal) throw failure(refusal);
     entries.key(event);
     entries.end();
