@@ -7,7 +7,13 @@ import {
   keyCountOf,
   type SurveyedNode,
 } from '@slotmesh/migration';
-import { crossingsOf, crossingsText, isSingleShard } from '@slotmesh/migration/internal';
+import {
+  crossingsOf,
+  crossingsText,
+  type ExtensionVersion,
+  extensionVersionsOf,
+  isSingleShard,
+} from '@slotmesh/migration/internal';
 
 export interface PrimaryInfo {
   readonly address: string;
@@ -31,6 +37,8 @@ export interface HealthReport {
   readonly notes?: readonly Finding[];
   /** Only of a single shard: how often each command has crossed slots since the primary's start. */
   readonly crossSlotCalls?: Readonly<Record<string, number>>;
+  /** Missing if the nodes have only bundled extensions. */
+  readonly extensions?: readonly ExtensionVersion[];
 }
 
 /**
@@ -58,9 +66,11 @@ export function healthReportOf(
   });
   const problems = findings.filter((one) => one.severity === 'failure').map((one) => one.message);
   const status = problems.length > 0 ? 'failure' : findings.length > 0 ? 'warning' : 'ok';
+  const extensions = extensionVersionsOf(nodes);
   return {
     ...{ status, primaries, findings, problems },
     ...(notes.length > 0 && { notes }),
+    ...(extensions.length > 0 && { extensions }),
     ...(nodes.some(isSingleShard) && { crossSlotCalls: Object.fromEntries(crossingsOf(nodes)) }),
   };
 }
@@ -82,6 +92,18 @@ function singleShardLines({ crossSlotCalls }: HealthReport): string[] {
   if (crossSlotCalls === undefined) return [];
   const text = crossingsText(Object.entries(crossSlotCalls)) || 'none';
   return [`This is a single shard. Calls across slots, which more shards would refuse: ${text}.`];
+}
+
+/** More nodes than this are counted, and not named. */
+const NAMED_NODES_MAX = 3;
+
+function extensionLines({ extensions = [] }: HealthReport): string[] {
+  return extensions.map(({ name, version, types, addresses }) => {
+    const typeTexts = types.map((type) => `, type ${type.name} version ${type.version}`);
+    const nodes =
+      addresses.length > NAMED_NODES_MAX ? `${addresses.length} nodes` : addresses.join(', ');
+    return `Extension ${name} version ${version}${typeTexts.join('')}: on ${nodes}.`;
+  });
 }
 
 /** The lines for people. */
@@ -112,5 +134,11 @@ export function healthLines(report: HealthReport): string[] {
     ...findings.flatMap((one) => linesOf(one.severity, one)),
     ...notes.flatMap((one) => linesOf('note', one)),
   ];
-  return [...table, ...singleShardLines(report), ...list, VERDICTS[status]];
+  return [
+    ...table,
+    ...singleShardLines(report),
+    ...extensionLines(report),
+    ...list,
+    VERDICTS[status],
+  ];
 }

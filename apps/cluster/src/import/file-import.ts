@@ -10,6 +10,7 @@ import {
   fileKeys,
   type ImportRecord,
   RdbCensus,
+  requirementText,
 } from '@slotmesh/migration/internal';
 import { BackupDirectory, BackupDirectoryError } from '../backup-directory.ts';
 import { ImportError, refuse, retry } from './errors.ts';
@@ -87,7 +88,7 @@ export async function planFileImport(
     const [modules] = await target.channel.call(shard, [['INFO', 'modules']]);
     const lacking = [...census.extensions].find((name) => !extensionsOf(modules).includes(name));
     if (lacking)
-      refuse(`the file has values of the extension ${lacking}, which ${nameOf(shard)} lacks`);
+      refuse(`the file has values of ${requirementText(lacking)}, which ${nameOf(shard)} lacks`);
   }
   const running = runningImport(shards);
   const resumed = running?.source === file.name ? running : null;

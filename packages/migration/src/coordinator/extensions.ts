@@ -1,18 +1,42 @@
 // A node can take only the values of the extensions and modules that it has.
 
 import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
-import { KNOWN_EXTENSIONS } from '@slotmesh/rdb/internal';
+import { KNOWN_EXTENSIONS, versionedNames } from '@slotmesh/rdb/internal';
 import { listOf } from '@slotmesh/resp/internal';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { isFailure, textOf } from './replies.ts';
 import type { ClusterReply, ClusterTask } from './task.ts';
 
-/** The names in a reply to INFO. */
-export function extensionsOf(info: ClusterReply): string[] {
-  const names = Array.from(textOf(info).matchAll(/^module:name=([^,\s]+)/gm), ([, name]) => name);
+/** An extension or a module of a node. */
+export interface LoadedExtension {
+  readonly name: string;
+  readonly version: number;
+  /** Those that have a version. */
+  readonly types: readonly { readonly name: string; readonly version: number }[];
+}
+
+/** Reads a reply to INFO. */
+export function loadedExtensionsOf(info: ClusterReply): LoadedExtension[] {
   // Valkey lists its engine for scripts, which stores no values. Its module for JSON has the format of Redis's.
-  return names.filter((name) => name !== 'lua').map((name) => (name === 'json' ? 'ReJSON' : name));
+  return [...textOf(info).matchAll(/^module:name=([^,\s]+)(.*)/gm)]
+    .filter(([, name]) => name !== 'lua')
+    .map(([, name, rest]) => ({
+      name: name === 'json' ? 'ReJSON' : name,
+      version: Number(/,ver=(-?\d+)/.exec(rest)?.[1] ?? 0),
+      types: Array.from(rest.matchAll(/([\w-]{9})@(\d{1,4})/g), ([, type, version]) => ({
+        name: type,
+        version: Number(version),
+      })),
+    }));
+}
+
+/** The names in a reply to INFO, and `TYPE@VERSION` for each version that their types read. */
+export function extensionsOf(info: ClusterReply): string[] {
+  return loadedExtensionsOf(info).flatMap(({ name, types }) => [
+    name,
+    ...types.flatMap((type) => versionedNames(type.name, type.version)),
+  ]);
 }
 
 /**

@@ -1,5 +1,6 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { requirementText } from '@slotmesh/rdb/internal';
 export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';
 export { addressText } from '../coordinator/cluster-access.ts';
@@ -51,3 +52,4 @@ export {
 export { type Round, Steward, type StewardOptions } from '../operator/automation/steward.ts';
 export { RdbCensus } from '../operator/backup/rdb-census.ts';
 export { SyncAnswer } from '../operator/backup/sync-answer.ts';
+export { type ExtensionVersion, extensionVersionsOf } from '../operator/health/extension-health.ts';

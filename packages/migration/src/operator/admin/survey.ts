@@ -3,7 +3,11 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { addressText, type ClusterAccess } from '../../coordinator/cluster-access.ts';
 import { MigrationError } from '../../coordinator/errors.ts';
-import { extensionsOf } from '../../coordinator/extensions.ts';
+import {
+  extensionsOf,
+  type LoadedExtension,
+  loadedExtensionsOf,
+} from '../../coordinator/extensions.ts';
 import { LIST_LIBRARIES, type Libraries, librariesOf } from '../../coordinator/libraries.ts';
 import { openSlotsOf } from '../../coordinator/repair.ts';
 import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../../coordinator/replies.ts';
@@ -35,8 +39,10 @@ export interface NodeReport {
   readonly databases?: number | null;
   /** The directives that decide whether its shard outlasts a failure. Empty or missing if the node refuses CONFIG GET. */
   readonly settings?: ReadonlyMap<string, string>;
-  /** The names of its extensions or modules. */
+  /** The names of its extensions or modules, and `TYPE@VERSION` for each version that their types read. */
   readonly extensions?: readonly string[];
+  /** @internal */
+  readonly loadedExtensions?: readonly LoadedExtension[];
   /** Why this primary has not counted its keys, although it answers. */
   readonly stall?: string;
 }
@@ -238,6 +244,7 @@ function reportOf(
     databases: isFailure(config) ? null : Number(settings.get('cluster-databases') || 1),
     settings,
     extensions: extensionsOf(info),
+    loadedExtensions: loadedExtensionsOf(info),
   };
 }
 

@@ -8,7 +8,7 @@ import {
   RdbReader,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
-import { extensionNameOf } from '@slotmesh/rdb/internal';
+import { requirementsOf } from '@slotmesh/rdb/internal';
 
 /** Push the chunks of a file, and call `end`. */
 export class RdbCensus {
@@ -16,7 +16,7 @@ export class RdbCensus {
   keys = 0;
   databaseMax = 0;
   hasExpiringFields = false;
-  /** The names of the extensions whose values it has, as far as the values say. */
+  /** The extensions and versions of types that its values need, as far as the values say. */
   readonly extensions: Set<string> = new Set();
   /** The source code of the function libraries. */
   readonly libraries: Uint8Array[] = [];
@@ -42,8 +42,7 @@ export class RdbCensus {
     reader.push(chunk);
     for (let event = reader.next(); event !== null; event = reader.next()) {
       if (event.kind === 'entry' && this.#count(event) && event.value.type === 'module') {
-        const name = extensionNameOf(event.value);
-        if (name !== undefined) this.extensions.add(name);
+        for (const name of requirementsOf(event.value)) this.extensions.add(name);
       }
       if (event.kind === 'functionLibrary') this.libraries.push(Uint8Array.from(event.code));
     }

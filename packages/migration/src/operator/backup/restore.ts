@@ -6,6 +6,7 @@
 
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { RdbError } from '@slotmesh/rdb';
+import { requirementText } from '@slotmesh/rdb/internal';
 import { latin1 } from '@slotmesh/resp';
 import type { ClusterAccess, Command } from '../../coordinator/cluster-access.ts';
 import { MigrationError } from '../../coordinator/errors.ts';
@@ -122,7 +123,7 @@ function requireExtensions(nodes: readonly LiveNode[], { censuses }: Backup): vo
   for (const name of censuses.flatMap(({ extensions }) => [...extensions])) {
     const lacking = nodes.find(({ report }) => !report.extensions?.includes(name));
     if (lacking !== undefined)
-      refuse(`the backup has values of the extension ${name}, which ${lacking.name} lacks`);
+      refuse(`the backup has values of ${requirementText(name)}, which ${lacking.name} lacks`);
   }
 }
 

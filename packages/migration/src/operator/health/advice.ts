@@ -38,6 +38,8 @@ export const ADVICE = {
     'A node cannot take keys of a database that it lacks. Restart it with the same number.',
   extensionsDiffer:
     'A node cannot take the values of an extension that it lacks. Store none, or restart it with the same extensions.',
+  versionsDiffer:
+    'A node cannot take the values of a later version. Restart it with the new extension: replicas first, then primaries with SHUTDOWN FAILOVER.',
   saveFailing:
     'See its log. Free space on its disk, or repair the permissions of its directory. Then repeat a failed BGSAVE or BGREWRITEAOF.',
   memoryShort: "Give it more memory, delete keys, or add a primary and run 'rebalance'.",

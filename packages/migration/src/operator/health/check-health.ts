@@ -13,6 +13,7 @@ import { lostSlotsOf, shardsOf } from '../recovery/shards.ts';
 import { ADVICE, about } from './advice.ts';
 import { automationFindings } from './automation-health.ts';
 import { durableFindings } from './durable-health.ts';
+import { differentExtensions } from './extension-health.ts';
 import type { Finding, FindingCode } from './finding.ts';
 import { importFindings } from './import-health.ts';
 import { mayHaveReplicas, nodeFindings } from './node-health.ts';
@@ -187,39 +188,6 @@ function differentLibraries(primaries: readonly LiveNode[]): Finding[] {
       nodes: odd.map(({ id }) => id),
       message: `The function library ${name} of ${model.name} is missing or different on ${listOf(odd)}.`,
       advice: ADVICE.librariesDiffer,
-    };
-  });
-}
-
-/**
- * Modules that come with slotmesh or Redis 8, with the directive that turns each off here. Another make or an older release lacks them
- * through no mistake, and a rolling upgrade waits for a check without warnings.
- */
-const BUNDLED_MODULES: ReadonlyMap<string, string> = new Map([
-  ['ReJSON', 'slotmesh-json'],
-  ['bf', 'slotmesh-bloom'],
-  ['search', ''],
-  ['timeseries', ''],
-  ['vectorset', ''],
-]);
-
-function differentExtensions(live: readonly LiveNode[]): Finding[] {
-  const names = new Set(live.flatMap(({ report }) => report.extensions ?? []));
-  return [...names].sort().flatMap((name) => {
-    const directive = BUNDLED_MODULES.get(name);
-    const lacking = live.filter(
-      ({ report }) =>
-        report.extensions?.includes(name) === false &&
-        (directive === undefined || report.settings?.has(directive)),
-    );
-    if (lacking.length === 0) return [];
-    const model = live.find(({ report }) => report.extensions?.includes(name)) as LiveNode;
-    return {
-      code: 'EXTENSIONS_DIFFER',
-      severity: 'warning',
-      nodes: lacking.map(({ id }) => id),
-      message: `The extension ${name} of ${model.name} is missing on ${listOf(lacking)}.`,
-      advice: ADVICE.extensionsDiffer,
     };
   });
 }
