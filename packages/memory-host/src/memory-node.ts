@@ -39,6 +39,8 @@ export class MemoryNode {
   readonly address: string;
   /** The port for clients with which servers start. */
   readonly port: number;
+  /** Those of the next start. @internal */
+  extensions: readonly Extension[];
   readonly #edited: Record<string, string> = {};
   readonly #parts: MemoryNodeParts;
   /** What is on the machine's disk. It outlives the servers. */
@@ -50,6 +52,7 @@ export class MemoryNode {
 
   constructor(parts: MemoryNodeParts) {
     this.#parts = parts;
+    this.extensions = parts.extensions ?? [];
     this.machine = parts.machine;
     this.address = parts.address;
     this.port = Number(parts.directives.port);
@@ -107,7 +110,7 @@ export class MemoryNode {
       if (directive === undefined) throw new Error(`there is no directive ${name}`);
       config.load(directive, [value]);
     }
-    for (const extension of this.#parts.extensions ?? []) config.addExtension(extension);
+    for (const extension of this.extensions) config.addExtension(extension);
     return config;
   }
 

@@ -53,6 +53,11 @@ export class RunningServer extends Endpoint implements ServerBase {
     throw new TestingError('NOT_STARTED', `${this.host}:${this.port} did not start: ${reason}`);
   }
 
+  /** Replaces the extensions for the next start. */
+  install(extensions: MemoryNode['extensions']): void {
+    this.machine.extensions = extensions;
+  }
+
   pause(): void {
     this.checkNotStopped();
     if (this.state === 'down') this.#refuse();

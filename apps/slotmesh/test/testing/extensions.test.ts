@@ -74,7 +74,7 @@ test.each([
     'a type that refuses its values',
     { isValid: () => false },
     () => 7,
-    /RDB file: .* did not start/,
+    /isValid of the type one-byte- refuses/,
   ],
   ['a bug', {}, () => null.length, /PUT has replied: ERR the extension faulty has failed/],
 ])('the suite finds %s', async (_, facts, byte, message) => {
