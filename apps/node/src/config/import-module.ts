@@ -4,6 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { DirectiveError } from '@slotmesh/server';
+import { loadFailureText, namingLines } from './load-failure.ts';
 
 /** A relative path is looked for in `dir`, as Redis does, and then in the working directory. */
 export function importModule(
@@ -23,12 +24,13 @@ export function importModule(
   try {
     loaded = createRequire(absolutePath)(realpathSync(absolutePath));
   } catch (error) {
-    const isAsync = (error as { code?: unknown } | null)?.code === 'ERR_REQUIRE_ASYNC_MODULE';
-    const reason = isAsync ? 'it uses await at the top level' : String(error).split('\n')[0];
-    throw new DirectiveError(`${absolutePath} cannot be loaded: ${reason}`);
+    throw new DirectiveError(
+      `${absolutePath} cannot be loaded: ${loadFailureText(absolutePath, error)}`,
+    );
   }
   // CommonJS exports the extension as the module itself.
   const exported = loaded?.default ?? (loaded?.name === undefined ? undefined : loaded);
   if (exported === undefined) throw new DirectiveError(`${absolutePath} has no default export`);
-  return { absolutePath, exported };
+  if (typeof exported !== 'function') return { absolutePath, exported };
+  return { absolutePath, exported: namingLines(exported as () => unknown) };
 }
