@@ -824,6 +824,9 @@ importers:
       '@slotmesh/durability':
         specifier: workspace:^
         version: link:../durability
+      '@slotmesh/extension':
+        specifier: workspace:^
+        version: link:../extension
       '@slotmesh/json':
         specifier: workspace:^
         version: link:../json

@@ -118,6 +118,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         ...['crc16-slots', 'machine', 'cluster-bus', 'topology', 'nodes-conf'],
         ...['cluster-core', 'resp', 'command-table', 'replication', 'server', 'memory-host'],
         'json',
+        'extension',
         'durability',
         'migration',
       ],

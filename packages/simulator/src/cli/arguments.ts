@@ -146,7 +146,12 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       SWITCH,
       'secret',
     ),
-    flag('extensions', "'on': --judge clients uses JSON and BF; or 'off'", SWITCH, 'extensions'),
+    flag(
+      'extensions',
+      "'on': --judge clients uses JSON, BF and BOARD; or 'off'",
+      SWITCH,
+      'extensions',
+    ),
     flag('configured', "'off': no drawn directives and no last restart", SWITCH, 'configured'),
     flag('replicas', "'off': there are none; or 'on': as drawn", SWITCH, 'replicas'),
     flag('faults', "exactly these faults, or 'none'", NAMES, 'faults'),

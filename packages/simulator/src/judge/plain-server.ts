@@ -6,6 +6,7 @@ import type { Reply } from '@slotmesh/resp';
 import type { Server } from '@slotmesh/server';
 import { bytesOf, type Commands, Line } from '../applications/line.ts';
 import { type Declaration, LOADS } from '../workload/scripts.ts';
+import { BOARD } from '../world/board-extension.ts';
 import { COLLECTION_LIMITS } from '../world/directives.ts';
 import { type KeyState, stateOf } from './key-state.ts';
 
@@ -15,7 +16,10 @@ export const ARCHIVE = 1;
 export class PlainServer {
   /** The SHA-1 of each script. */
   readonly digests: Readonly<Record<Declaration, string>>;
-  readonly #servers = new MemoryServers(1, { directives: Object.fromEntries(COLLECTION_LIMITS) });
+  readonly #servers = new MemoryServers(1, {
+    directives: Object.fromEntries(COLLECTION_LIMITS),
+    extensions: [BOARD],
+  });
   /** By the version of the protocol. */
   readonly #lines: Readonly<Record<2 | 3, Line>>;
   readonly #archive: Line;

@@ -6,6 +6,7 @@ import { Config, findDirective, loadConfigText } from '@slotmesh/server';
 import { drawDirectives, drawLimits, drawRenamed } from '../configuration/draws.ts';
 import { ANY_TIME, SHARED } from '../configuration/table.ts';
 import type { SimulationOptions } from '../options.ts';
+import { BOARD } from './board-extension.ts';
 
 /** So low that collections of a few elements are stored as large ones are. */
 export const COLLECTION_LIMITS: Directives = [
@@ -90,6 +91,7 @@ export function configOf(
   rewritten: Uint8Array | null = null,
 ): Config {
   const config = new Config();
+  config.addExtension(BOARD);
   loadConfigText(config, new TextDecoder().decode(rewritten ?? firstConfigFile(options)));
   if (rewritten !== null) return config;
   const { replication, operators, appendfsync, busyThresholdMs = 5000, databases = 1 } = options;
