@@ -173,6 +173,11 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 141_000_374,
+    settings: { judge: 'nodes', configured: true },
+    what: 'A6: the PONG that proved a link gave up the slots of an UPDATE that had waited there',
+  },
+  {
     seed: 383,
     settings: { judge: 'durable' },
     what: 'A11: the check counted the time of a slow script by another clock than the node',

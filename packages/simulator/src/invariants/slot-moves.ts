@@ -103,6 +103,8 @@ class View {
   #released: readonly Claim[] = [];
   /** The link that the present message may prove. */
   #releasing: LinkId | null = null;
+  /** What that message announces itself. It is later than the UPDATEs that have waited. */
+  #laterClaim: Claim | null = null;
 
   constructor(node: SimNode) {
     this.#node = node;
@@ -147,6 +149,7 @@ class View {
     }
     const fault = this.judge() ?? (claim && this.#expect(claim, () => true));
     this.#releasing = link;
+    this.#laterClaim = claim;
     this.#claim = claim ?? held[0];
     this.#released = held;
     return fault;
@@ -166,6 +169,9 @@ class View {
       if (!isTaken || claim.configEpoch <= (before?.configEpoch ?? 0)) continue;
       if (before?.id === claim.id) this.#drop(claim, before.slots);
     }
+    const later = this.#laterClaim;
+    const sender = later === null ? NO_NODE : topology.find(later.id);
+    if (later !== null && sender !== NO_NODE) this.#drop(later, topology.slotsOf(sender));
     this.#held.delete(link);
   }
 
