@@ -1,13 +1,15 @@
 // Why the file of an extension cannot be loaded, with the line of the cause.
 
 import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 
 const TYPESCRIPT = /\.[cm]?ts\b/i;
 const COMPILE = 'compile it to JavaScript, for example with `npx tsc`, and name the result';
 /** Node.js removes types, but not in node_modules, and it does not translate syntax such as `enum`. */
 const NOT_STRIPPED = /^ERR_UNSUPPORTED_(TYPESCRIPT_SYNTAX|NODE_MODULES_TYPE_STRIPPING)$/;
 /** A frame of a stack trace, or the head of a syntax error. Frames of Node.js itself have no absolute path. */
-const PLACE = /^(?: +at (?:.*? \()?)?(?:file:\/\/)?((?:\/|[A-Za-z]:\\).*?:\d+)(?::\d+)?\)?\r?$/m;
+const PLACE = /^(?: +at (?:.*? \()?)?((?:file:\/\/|\/|[A-Za-z]:\\).*?):(\d+)(?::(\d+))?\)?\r?$/m;
 const SECOND_LOAD_MS_MAX = 10_000;
 
 export function loadFailureText(path: string, error: unknown): string {
@@ -41,8 +43,16 @@ export function namingLines(factory: (...words: string[]) => unknown): typeof fa
 }
 
 function withPlace(text: string, trace: string): string {
-  const place = PLACE.exec(trace)?.[1];
-  return place === undefined ? text : `${text} (${place})`;
+  const [, name, line, column] = PLACE.exec(trace) ?? [];
+  if (name === undefined) return text;
+  const path = name.startsWith('file:') ? fileURLToPath(name) : name;
+  return `${text} (${path}:${line === '1' && column === '1' ? defaultExportLine(path) : line})`;
+}
+
+/** V8 has no position for the beginning of `export default`, and reports the beginning of the file. */
+function defaultExportLine(path: string): number {
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
+  return lines.findIndex((line) => /^\s*export\s+default\b/.test(line)) + 1 || 1;
 }
 
 /** Node.js shows the line of a syntax error in an ES module only if the error ends a process. */
