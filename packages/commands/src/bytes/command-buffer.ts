@@ -8,6 +8,9 @@ const FIRST_ARGUMENTS = 8;
 /** Memory beyond this is given up with the next command. */
 const KEPT_BYTES_MAX = 64 * 1024;
 
+/** Strings have many inner classes, and V8 would look the method up for each character. */
+const { charCodeAt } = String.prototype;
+
 export class CommandBuffer implements Arguments {
   count = 0;
   buffer: Uint8Array = new Uint8Array(FIRST_BYTES);
@@ -37,6 +40,23 @@ export class CommandBuffer implements Arguments {
     const start = this.#add(text.length);
     writeLatin1(this.buffer, start, text);
     return this;
+  }
+
+  /** For a short text. Adds nothing, and returns false, unless it is ASCII. */
+  ascii(text: string): boolean {
+    const { length } = text;
+    const start = this.#add(length);
+    const { buffer } = this;
+    let bits = 0;
+    for (let i = 0; i < length; i++) {
+      const unit = charCodeAt.call(text, i);
+      buffer[start + i] = unit;
+      bits |= unit;
+    }
+    if (bits < 0x80) return true;
+    this.count--;
+    this.#length = start;
+    return false;
   }
 
   /** A whole number. */

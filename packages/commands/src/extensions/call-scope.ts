@@ -6,6 +6,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { DATABASE_FULL, type HalfChangedError } from '../data/errors.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { EDITS } from './edit-log.ts';
+import type { SavedElement } from './saved-elements.ts';
 
 /** Any command may exceed `maxmemory` by the size of its arguments. A handler may allocate this much more without a check. */
 const UNCHECKED_BYTES = 1024 * 1024;
@@ -22,6 +23,7 @@ export class CallScope {
   readonly firstEdit: number = EDITS.length;
   /** The call has opened a level of the undo log. */
   hasUndoLevel = false;
+  readonly savedElements: SavedElement[] = [];
   /** Data are half changed. The process has to end, also if the handler catches the error. */
   fatalError: HalfChangedError | null = null;
   /** Running the command again elsewhere would have the same result. */

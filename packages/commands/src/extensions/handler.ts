@@ -15,6 +15,7 @@ import { EDITS } from './edit-log.ts';
 import { HandlerCall } from './handler-call.ts';
 import type { OpenKey } from './open-key.ts';
 import { isCommandError, writeReply } from './replies.ts';
+import { restoreElements } from './saved-elements.ts';
 
 export function handlerOf(command: Command, extension: string): CommandHandler {
   const words = command.name.toLowerCase().split(' ');
@@ -76,7 +77,7 @@ function commit(scope: CallScope, keys: readonly OpenKey[]): void {
   if (!isAlone) context.dirty = false;
 }
 
-/** The undo log restores each key as it was before its first command. Earlier edits are in the edit log. */
+/** The undo log restores each key as it was when it was saved. Earlier changes are among the saved elements, or in the edit log. */
 function rollBack(scope: CallScope, keys: readonly OpenKey[], thrown: unknown): void {
   const { context, fatalError } = scope;
   if (fatalError !== null || keys.some((key) => key.isTorn)) {
@@ -85,6 +86,7 @@ function rollBack(scope: CallScope, keys: readonly OpenKey[], thrown: unknown): 
   }
   if (scope.hasUndoLevel) {
     context.server.undo.rollBack(context.nowMs);
+    restoreElements(scope);
     context.dirty = false;
     scope.foundArgument = 0;
     for (const key of keys) key.forgetRestored();

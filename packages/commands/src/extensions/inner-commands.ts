@@ -154,17 +154,22 @@ export class InnerCommands {
   #lendKeys(cursor: ArgumentCursor, command: Command): void {
     const mayChange = (command.flags & CHANGES) !== 0;
     if (command.onlyKey > 0) {
-      this.#lendKey(cursor, command.onlyKey, mayChange);
+      this.#lendKey(cursor, command, command.onlyKey, mayChange);
       return;
     }
     const found = this.#found;
     findKeys(command, this.#args, found);
     for (let i = 0; i < found.count; i++) {
-      this.#lendKey(cursor, found.positions[i], mayChange && !found.flagsAt(i).startsWith('RO'));
+      this.#lendKey(
+        cursor,
+        command,
+        found.positions[i],
+        mayChange && !found.flagsAt(i).startsWith('RO'),
+      );
     }
   }
 
-  #lendKey(cursor: ArgumentCursor, i: number, mayChange: boolean): void {
+  #lendKey(cursor: ArgumentCursor, command: Command, i: number, mayChange: boolean): void {
     const key = cursor.keyNamed(this.#args, i);
     if (key === undefined || (mayChange && !key.isWritable)) {
       const name = printedOf(this.#args, i, NAME_BYTES_MAX);
@@ -172,7 +177,7 @@ export class InnerCommands {
         `the key ${name} is not declared with arg.${mayChange ? 'writableKey' : 'key'}()`,
       );
     }
-    key.lendToCommand(mayChange);
+    key.lendToCommand(command, this.#args, mayChange);
   }
 
   #call(command: Command): void {

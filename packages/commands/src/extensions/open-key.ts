@@ -4,8 +4,10 @@
 // a new value, a deletion, an expiry. Before the handler runs a command on the key, all of that is stored, and the undo log takes over.
 
 import { releaseTrees } from '@slotmesh/collections';
+import type { Command } from '@slotmesh/command-table';
 import { CommandError, type ValueType, type WritableKey } from '@slotmesh/extension';
 import { copyBytes, type ExpiryTime, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
+import type { Arguments } from '@slotmesh/resp';
 import { copyOf } from '../bytes/bytes.ts';
 import type { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeyEventClass } from '../data/context.ts';
@@ -18,6 +20,7 @@ import { BlobValue, isBytes, LOADER, type ValueOwner } from './blob-value.ts';
 import type { CallScope } from './call-scope.ts';
 import { EDITS } from './edit-log.ts';
 import { beginPatch, patchesOf } from './patch.ts';
+import { saveElements } from './saved-elements.ts';
 import { requireStack } from './stack-reserve.ts';
 import { findAgain, StoredCell } from './stored-cell.ts';
 import { invalidText, isValid, needsUpgrade } from './validity.ts';
@@ -34,6 +37,8 @@ export class OpenKey implements WritableKey, ValueOwner {
   #upgraded: BlobValue | null = null;
   /** The undo log can restore the key, so the edit log need not. */
   #isSaved = false;
+  /** Such a value has no elements that expire, so a read cannot change it. */
+  #hasSavedElements = false;
   readonly #scope: CallScope;
   /** As the handler sees the key. Null: it does not exist. Undefined: it has not been looked up. */
   #kind: ValueKind | null | undefined = undefined;
@@ -228,12 +233,18 @@ export class OpenKey implements WritableKey, ValueOwner {
   // ---- commands of the handler -----------------------------------------------------------------------------------
 
   /** A command is about to use the key. It has to see the handler's changes, and the handler has to see those of the command. */
-  lendToCommand(mayChange: boolean): void {
+  lendToCommand(command: Command, args: Arguments, mayChange: boolean): void {
     const scope = this.#scope;
     const isChanged = this.#isChanged;
     if (isChanged) this.admit();
     if (mayChange || isChanged) scope.openUndoLevel();
-    if (scope.hasUndoLevel && !this.#isSaved) this.#save(mayChange || isChanged);
+    if (scope.hasUndoLevel && !this.#isSaved) {
+      if (isChanged) this.#save(true);
+      else if (mayChange && saveElements(scope, this.argument, command, args))
+        this.#hasSavedElements = true;
+      else if (mayChange || !this.#hasSavedElements) this.#save(mayChange);
+      scope.foundArgument = 0;
+    }
     if (this.#kind === undefined) return;
     if (mayChange && this.#isExpiryChanged && !this.hasNewExpiry) {
       throw new TypeError('call expireAt after the command that creates the key');
@@ -263,7 +274,6 @@ export class OpenKey implements WritableKey, ValueOwner {
       end: args.ends[i],
     };
     context.server.undo.save(context.session.database, key, mayChange, context.nowMs);
-    this.#scope.foundArgument = 0;
     this.#isSaved = mayChange;
   }
 

@@ -21,11 +21,7 @@ export function utf8Text(bytes: Uint8Array, start: number, end: number): string 
 }
 
 export function addText(command: CommandBuffer, text: string): void {
-  let bits = text.length > SHORT_BYTES_MAX ? 0x80 : 0;
-  for (let i = 0; i < text.length && bits < 0x80; i++) bits |= text.charCodeAt(i);
-  if (bits < 0x80) command.word(text);
-  else {
-    const bytes = new TextEncoder().encode(text);
-    command.bytes(bytes, 0, bytes.length);
-  }
+  if (text.length <= SHORT_BYTES_MAX && command.ascii(text)) return;
+  const bytes = new TextEncoder().encode(text);
+  command.bytes(bytes, 0, bytes.length);
 }

@@ -47,6 +47,8 @@ export interface DataType {
   rebuild(value: ValueCell, out: Rebuilder, collections: Collections): Iterable<Arguments>;
   /** Only for a type whose elements can expire. */
   readonly expiringElements?: ExpiringElements;
+  /** Without it, a large value is shared before a change that may be undone. The change then copies a path through its trees. */
+  readonly elementUndo?: ElementUndo;
 }
 
 /** Strings are the bytes themselves, so files and migrations load and rebuild them without help. */
@@ -94,6 +96,19 @@ export interface ExpiringElements {
   /** The commands that set the times of a value that was sent in the format `redis7`. */
   timeCommands(value: ValueCell, out: Rebuilder, collections: Collections): Iterable<Arguments>;
 }
+
+/** Saves single elements of a large value, for commands that change only the elements which they name. */
+export interface ElementUndo {
+  /** Where these commands have their elements: the last one is `fromEnd` arguments before the end, and the others are `step` apart. */
+  readonly commands: ReadonlyMap<string, { readonly fromEnd: number; readonly step: number }>;
+  /** Opens a value, and returns the number of its elements. 0 if they cannot be saved one by one. */
+  open(value: ValueCell, collections: Collections): number;
+  /** The state of an element of the open value; null if it is missing. */
+  save(collections: Collections, bytes: Uint8Array, start: number, end: number): ElementState;
+  restore(collections: Collections, name: Uint8Array, state: ElementState): void;
+}
+
+export type ElementState = Uint8Array | number | null;
 
 /** The {@link DataType.size} of a value that begins with its `Form`. */
 export function collectionSize(bytes: Uint8Array, start: number, end: number): number {

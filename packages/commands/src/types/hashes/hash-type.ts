@@ -11,6 +11,7 @@ import { Digest } from '../../data/registry/digest.ts';
 import type { Rebuilder } from '../../data/registry/rebuilder.ts';
 import { SLICE_ELEMENTS, type Slicer } from '../../data/registry/slices.ts';
 import { deleteExpiredFields } from './expired-fields.ts';
+import { FIELD_UNDO } from './field-undo.ts';
 import { HASHES } from './index.ts';
 
 const FIELD_EXPIRES: Uint8Array = latin1Bytes('!!hexpire!!');
@@ -20,6 +21,7 @@ export const HASH_TYPE: DataType = {
   kind: ValueKind.hash,
   commands: HASHES,
   size: collectionSize,
+  elementUndo: FIELD_UNDO,
   encoding: ({ bytes, start }) => (isLarge(bytes, start) ? 'hashtable' : 'listpack'),
 
   digest(value, digest, collections) {

@@ -6,12 +6,14 @@ import { RdbType } from '@slotmesh/rdb';
 import { collectionSize, type DataType } from '../../data/registry/data-type.ts';
 import type { Slicer } from '../../data/registry/slices.ts';
 import { SETS } from './index.ts';
+import { MEMBER_UNDO } from './member-undo.ts';
 
 export const SET_TYPE: DataType = {
   name: 'set',
   kind: ValueKind.set,
   commands: SETS,
   size: collectionSize,
+  elementUndo: MEMBER_UNDO,
 
   encoding({ bytes, start }) {
     if (formOf(bytes, start) === Form.intset) return 'intset';

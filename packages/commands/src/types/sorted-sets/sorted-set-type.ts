@@ -10,12 +10,14 @@ import type { Slicer } from '../../data/registry/slices.ts';
 import { GEO } from './geo/index.ts';
 import { SORTED_SETS } from './index.ts';
 import { SortedSetLoader } from './load.ts';
+import { SCORE_UNDO } from './score-undo.ts';
 
 export const SORTED_SET_TYPE: DataType = {
   name: 'zset',
   kind: ValueKind.zset,
   commands: { ...SORTED_SETS, ...GEO },
   size: collectionSize,
+  elementUndo: SCORE_UNDO,
   encoding: ({ bytes, start }) => (isLarge(bytes, start) ? 'skiplist' : 'listpack'),
 
   digest(value, digest, { sortedSets: sets }) {
