@@ -1,5 +1,5 @@
 /**
- * The `JSON.` commands and their type, with the replies of Redis 8.8.
+ * The `JSON.` commands and their type, with the replies of Redis 8.8 and the paths of Redis 8.10.
  *
  * @packageDocumentation
  */

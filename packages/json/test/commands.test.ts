@@ -25,7 +25,7 @@ test.each([
   ['GET k $..n', '[1,0.5]'],
   ['GET k ..n', '1'],
   ['GET k n o.n n', '{"n":1,"o.n":0.5}'],
-  ['GET k n $.x $[', '{"n":[1],"$.x":[]}'],
+  ['GET k n $.x', '{"n":[1],"$.x":[]}'],
   ['GET k n x', NO_PATH],
   ['GET k $.o indent _ NEWLINE | SPACE ~ NOESCAPE', '[|_{|__"n":~0.5,|__"a":~null|_}|]'],
   ['GET k NEWLINE | $.x', '[]'],

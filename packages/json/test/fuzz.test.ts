@@ -21,7 +21,7 @@ test(
       { timeout: TIME_MS_MAX },
     );
     const counts = Object.values(JSON.parse(stdout)).flat();
-    expect(counts).toHaveLength(12);
+    expect(counts).toHaveLength(14);
     expect(Math.min(...counts)).toBeGreaterThan(10);
   },
   2 * TIME_MS_MAX,

@@ -1,5 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { commandsWith } from '../../commands/src/extended-commands.ts';
+import { TestNode } from '../../commands/test/support/test-node.ts';
+import { jsonWithWorkLimit } from '../src/extension.ts';
 import { Budget } from '../src/limits.ts';
 import { PatternMatcher } from '../src/path/pattern-matcher.ts';
 import { connect } from './support/client.ts';
@@ -8,8 +11,10 @@ import { runOn, stored } from './support/plain-value.ts';
 const DOCUMENT = `{"a":[0,1,2,3,4],"it's \\"é\\"":5,"max":2,"big":[9007199254740992,9007199254740993],"p":[
   {"id":1,"s":"ab","t":[1,2],"o":{"x":1,"y":2}},{"id":2,"s":"B7","t":[3],"o":{"y":2.0,"x":1}},{"id":3,"z":null}]}`;
 
+const commands = commandsWith([jsonWithWorkLimit(100_000_000)]);
+
 function get(document, ...words) {
-  const { call } = connect();
+  const { call } = connect(new TestNode({ commands }));
   call('JSON.SET', 'k', '$', document);
   return call('JSON.GET', 'k', ...words);
 }
@@ -40,12 +45,28 @@ test.each([
   expect(get(DOCUMENT, path)).toBe(`[${expected}]`);
 });
 
-test.each(['', '$.', '$..', '$[01]', '$[0,"a"]', '$[::-1]', '$["a', '$[?!@]', '$[?(@]', '$.é'])(
-  '%j is invalid',
-  (path) => {
-    expect(get(DOCUMENT, path)).toMatch(/^-Error occurred at position \d+, expected/);
-  },
-);
+test.each([
+  '',
+  '$.',
+  '$..',
+  '$[01]',
+  '$[0,]',
+  '$["a',
+  '$[?!]',
+  '$[?(@]',
+  '$.@type',
+  '$["\\d"]',
+  '$["\\ud800"]',
+  '$["\\u12"]',
+  '$[?@==1e]',
+  '$[?@.a in [1,]]',
+  '$.a +',
+  '$..length()',
+  '$.a.first().x',
+  '$[0]~~',
+])('%j is invalid', (path) => {
+  expect(get(DOCUMENT, path)).toMatch(/^-Error occurred at position \d+, expected/);
+});
 
 describe('limits', () => {
   const zeros = (count) => `[${Array(count).fill(0)}]`;
@@ -55,7 +76,13 @@ describe('limits', () => {
   test.each([
     ['longer than 262144 bytes', '1', 'a'.repeat(262_145)],
     ['more than 512 segments', '1', '.a'.repeat(513)],
-    ['more than 64 levels', '1', `$[?${'('.repeat(100_000)}`],
+    ['more than 512 segments', '1', `$${'.abs()'.repeat(513)}`],
+    ...['(', '!', '[', '{"a":', 'abs(', '-(', '@[?'].map((opener) => [
+      'more than 128 levels',
+      '1',
+      `$[?${opener.repeat(50_000)}`,
+    ]),
+    ['too much work', long, `concat(${Array(100).fill('$[0]')}).length()`],
     ['too much work', deep, '$..*..*..*..*..*..x'],
     ['too much work', long, `$${zeros(200)}`],
     ['reply would be larger', long, `$${zeros(600)}`],
@@ -66,21 +93,45 @@ describe('limits', () => {
     expect(get(document, path)).toMatch(new RegExp(`^-ERR .*${error}`));
   });
 
+  const ids = Array.from({ length: 2000 }, (_, i) => 3000 + i);
+  const rows = JSON.stringify({
+    ids,
+    rows: Array.from({ length: 5000 }, (_, id) => ({ name: `user ${id}`, id })),
+  });
+
+  test.each([
+    ['||', ids.map((id) => `@.id==${id}`).join(' || ')],
+    ['&&', `!(${ids.map((id) => `@.id!=${id}`).join(' && ')})`],
+    ['a list of numbers', `@.id in [${ids}]`],
+    ['a list of strings', `@.name in [${ids.map((id) => `"user ${id}"`)}]`],
+    ['a stored list', '@.id in $.ids'],
+    ['the matches of a path', '@.id == $.ids[*]'],
+    ['a statistic', '@.id >= min($.ids)'],
+  ])('a filter by %s does not take work per row and id', (_, filter) => {
+    expect(get(rows, `$.rows[?${filter}].id`)).toBe(`[${ids}]`);
+  });
+
+  test('the deepest paths fit on the stack', () => {
+    const nested = `${'['.repeat(127)}1${']'.repeat(127)}`;
+    expect(get(nested, `$${'[?@'.repeat(127)}${'!=0]'.repeat(127)}.count()`)).toBe('[1]');
+    expect(get('[]', `$${'.append(1)'.repeat(511)}.sum()`)).toBe('[511.0]');
+  });
+
   test('indentation counts towards the reply', () => {
     expect(get(deep, 'INDENT', ' '.repeat(100_000))).toMatch(/^-ERR the reply would be larger/);
   });
 
   test('a write is refused before its first edit, unless it is replayed', () => {
     const value = stored('[{}]');
-    const args = { path: `$${zeros(5000)}`, value: `{"${'a'.repeat(1500)}":null}` };
+    const args = { path: `$${zeros(25_000)}`, value: `{"${'a'.repeat(1500)}":null}` };
     expect(() => runOn(value, 'json.merge', args)).toThrow('too much work');
     expect(runOn(value, 'json.merge', args, true).text).toBe('OK');
   });
 });
 
 describe('regular expressions', () => {
-  const matches = (pattern, text) =>
-    new PatternMatcher(new Budget(true)).matches(Buffer.from(pattern), Buffer.from(text));
+  const matches = (pattern, text, isWhole = false) =>
+    new PatternMatcher(new Budget(true)).matches(Buffer.from(pattern), Buffer.from(text), isWhole);
 
   test('agree with those of JavaScript', () => {
     const { pattern } = fc.letrec((tie) => ({
@@ -99,6 +150,7 @@ describe('regular expressions', () => {
     const property = fc.property(pattern, text, fc.boolean(), (inner, subject, isWhole) => {
       const source = isWhole ? `^(?:${inner})$` : inner;
       expect(matches(source, subject)).toBe(new RegExp(source, 'u').test(subject));
+      expect(matches(inner, subject, isWhole)).toBe(matches(source, subject));
     });
     fc.assert(property, { numRuns: 1000 });
   });

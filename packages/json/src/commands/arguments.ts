@@ -1,7 +1,10 @@
 // Options and integers are declared as bytes and read here, because RedisJSON has its own errors for them.
 
-import { type Argument, arg, CommandError } from '@slotmesh/extension';
+import { type Argument, arg, type Call, CommandError } from '@slotmesh/extension';
 import { asciiText } from '../buffers.ts';
+import type { Budget } from '../limits.ts';
+import { parsePath } from '../path/parse-path.ts';
+import type { Path } from '../path/path.ts';
 import { isInt64 } from '../text/numbers.ts';
 import { parseJson } from '../text/parse-json.ts';
 
@@ -11,6 +14,16 @@ const WORD_BYTES_MAX = 20;
 export const OPTIONAL: Argument<Uint8Array | undefined> = arg.optional(arg.bytes());
 /** Options, or the surplus arguments that RedisJSON ignores. */
 export const REST: Argument<Uint8Array[] | undefined> = arg.optional(arg.many(arg.bytes()));
+
+/**
+ * The path of a write. Redis skips a command of its primary that it cannot parse, so replicas must not get a path that is not portable.
+ * A command that has read the time is sent as its effects, and is refused while a replica cannot apply those.
+ */
+export function writePathOf(source: Uint8Array | undefined, budget: Budget, call: Call): Path {
+  const path = parsePath(source, budget);
+  if (!path.isPortable) void call.nowMs;
+  return path;
+}
 
 /** Empty for an argument that is too long to be a word. */
 export function wordOf(bytes: Uint8Array): string {

@@ -18,7 +18,7 @@ import { encode } from '../storage/encode.ts';
 import { countItems, Items, itemAt, refresh } from '../storage/items.ts';
 import { Node, rootOf } from '../storage/node.ts';
 import { parseJson } from '../text/parse-json.ts';
-import { indexOf, OPTIONAL, operandOf, optionOf, REST } from './arguments.ts';
+import { indexOf, OPTIONAL, operandOf, optionOf, REST, writePathOf } from './arguments.ts';
 import { missingPath, needsResp3, tooDeep, wrongKind } from './errors.ts';
 import { budgetOf, editDocument, readDocument } from './keys.ts';
 import { editedReply, editMatches, mapMatches } from './matches.ts';
@@ -56,8 +56,9 @@ const arrindex = defineCommand({
     const to = stop ? indexOf(stop) : 0;
     const budget = budgetOf(call);
     const wanted = rootOf(new Document(encode(operandOf(value)), budget));
-    const document = readDocument(key, budget) ?? missingPath();
+    const document = readDocument(key, budget);
     const path = parsePath(source, budget);
+    if (document === null) missingPath();
     const find = (array: Node): number => {
       const count = countItems(array);
       const end = to > 0 ? to : count + to;
@@ -87,7 +88,7 @@ const arrpop = defineCommand({
     const [source, position] = hasFormat ? words.slice(2) : words;
     const index = position ? indexOf(position, -1) : -1;
     const document = editDocument(key, budgetOf(call));
-    const path = parsePath(source, document.budget);
+    const path = writePathOf(source, document.budget, call);
     if (path.isLegacy && format !== 'text') {
       throw new CommandError('Legacy paths are supported only with FORMAT STRINGS');
     }
@@ -129,7 +130,7 @@ const arrtrim = defineCommand({
     const first = indexOf(start);
     const last = indexOf(stop);
     const document = editDocument(key, budgetOf(call));
-    const path = parsePath(source, document.budget);
+    const path = writePathOf(source, document.budget, call);
     const edited = editMatches(document, path, {
       kind: 'array',
       shiftsItems: true,
@@ -166,7 +167,7 @@ function insert(
     return json.text;
   });
   const document = editDocument(key, budgetOf(call));
-  const path = parsePath(source, document.budget);
+  const path = writePathOf(source, document.budget, call);
   const edited = editMatches(document, path, {
     kind: 'array',
     shiftsItems: index !== null,

@@ -1,12 +1,11 @@
 import { arg, type Command, defineCommand } from '@slotmesh/extension';
 import { asciiBytes } from '../buffers.ts';
-import { parsePath } from '../path/parse-path.ts';
 import { Routes } from '../path/routes.ts';
 import { forEachMatch } from '../path/search.ts';
 import type { Document } from '../storage/document.ts';
 import { empty, remove, replace } from '../storage/edit.ts';
 import { type Node, rootOf } from '../storage/node.ts';
-import { OPTIONAL, REST } from './arguments.ts';
+import { OPTIONAL, REST, writePathOf } from './arguments.ts';
 import { budgetOf, editDocument, hasDocument } from './keys.ts';
 import { routesOf } from './matches.ts';
 
@@ -18,9 +17,10 @@ const del = defineCommand({
   freesMemory: true,
   event: 'json.del',
   run({ key, path: source }, call) {
-    if (!hasDocument(key)) return 0;
+    const exists = hasDocument(key);
     const budget = budgetOf(call);
-    const path = parsePath(source, budget);
+    const path = writePathOf(source, budget, call);
+    if (!exists) return 0;
     if (path.segments.length === 0) return Number(key.delete());
     const document = editDocument(key, budget);
     const routes = new Routes();
@@ -45,7 +45,7 @@ const clear = defineCommand({
     const document = editDocument(key, budgetOf(call));
     const routes = new Routes();
     const found: number[] = [];
-    forEachMatch(document, parsePath(path, document.budget), (node) => {
+    forEachMatch(document, writePathOf(path, document.budget, call), (node) => {
       if (canBeCleared(node)) found.push(routes.add(node));
     });
     return changeEach(document, routes, found, (node) =>

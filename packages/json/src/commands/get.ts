@@ -2,8 +2,8 @@
 
 import { arg, type Command, defineCommand, type Reply } from '@slotmesh/extension';
 import { compareBytes, NO_BYTES, Output } from '../buffers.ts';
-import { isLegacyPath, parsePath, tryParsePath } from '../path/parse-path.ts';
-import type { Path } from '../path/path.ts';
+import { isLegacyPath, parseQuery } from '../path/parse-path.ts';
+import type { Query } from '../path/path.ts';
 import { firstMatch } from '../path/search.ts';
 import { textOf, writeText } from '../storage/decode.ts';
 import type { Document } from '../storage/document.ts';
@@ -20,7 +20,7 @@ import {
 import { optionOf, REST } from './arguments.ts';
 import { missingPath, needsResp3, wrongArity } from './errors.ts';
 import { budgetOf, documentType, readDocument } from './keys.ts';
-import { Matches } from './matches.ts';
+import { isComputed, Matches, resolve } from './matches.ts';
 import { formattedReply, listReply, type ReplyFormat, replyFormatOf } from './replies.ts';
 
 const get = defineCommand({
@@ -31,11 +31,14 @@ const get = defineCommand({
     const { paths, format, spacing } = readOptions(words, call.protocol);
     const budget = budgetOf(call);
     const document = readDocument(key, budget);
-    if (document === null) return null;
+    if (document === null) {
+      // An invalid path is an error here too.
+      for (const path of paths) parseQuery(path, budget);
+      return null;
+    }
     if (format !== 'text' && call.protocol === 3) {
       return listReply(Math.max(paths.length, 1), (index) => {
-        const path = tryParsePath(paths[index], budget);
-        if (path === null) return [];
+        const path = resolve(document, parseQuery(paths[index], budget));
         return new Matches(document, path)
           .charge()
           .reply((node) => formattedReply(node, format, spacing));
@@ -44,7 +47,7 @@ const get = defineCommand({
     const text =
       paths.length > 1
         ? textByPaths(document, paths)
-        : (textAt(document, parsePath(paths[0], budget)) ?? missingPath());
+        : (textAt(document, parseQuery(paths[0], budget)) ?? missingPath());
     return spacing === null ? text : indentText(text, spacing, budget);
   },
 });
@@ -55,9 +58,9 @@ const mget = defineCommand({
   args: { keys: arg.many(arg.key()), path: arg.bytes() },
   run({ keys, path: source }, call) {
     const budget = budgetOf(call);
-    const path = tryParsePath(source, budget);
+    const path = parseQuery(source, budget);
     return listReply(keys.length, (index) => {
-      if (path === null || keys[index].type !== documentType.name) return null;
+      if (keys[index].type !== documentType.name) return null;
       return textAt(readDocument(keys[index], budget)!, path);
     });
   },
@@ -90,8 +93,9 @@ function readOptions(words: readonly Uint8Array[], protocol: number): Options {
 }
 
 /** An array of all matches; for a legacy path the first match, or null. */
-function textAt(document: Document, path: Path): Uint8Array | null {
-  if (path.isLegacy) {
+function textAt(document: Document, query: Query): Uint8Array | null {
+  const path = resolve(document, query);
+  if (!isComputed(path) && path.isLegacy) {
     const node = firstMatch(document, path);
     if (node === null) return null;
     document.budget.countReply(node.bytes);
@@ -108,7 +112,7 @@ function textAt(document: Document, path: Path): Uint8Array | null {
   return out.view();
 }
 
-/** An object with a member for each valid path. If one path begins with `$`, all give arrays. */
+/** An object with a member for each path. If one path begins with `$`, all give arrays. */
 function textByPaths(document: Document, sources: readonly Uint8Array[]): Uint8Array {
   const isLegacy = sources.every(isLegacyPath);
   const sorted = sources.toSorted(compareBytes);
@@ -118,8 +122,8 @@ function textByPaths(document: Document, sources: readonly Uint8Array[]): Uint8A
   const out = new Output();
   out.byte(OPEN_OBJECT);
   for (const source of sources) {
-    const path = repeated.has(source) ? null : tryParsePath(source, document.budget);
-    if (path === null) continue;
+    if (repeated.has(source)) continue;
+    const path = parseQuery(source, document.budget);
     if (out.length > 1) out.byte(COMMA);
     writeString(out, source);
     out.byte(COLON);

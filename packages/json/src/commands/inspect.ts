@@ -1,7 +1,7 @@
 // Commands that describe values. For a missing key or path, RedisJSON has a different reply in almost each of them.
 
 import { arg, type Command, defineCommand, type Reply } from '@slotmesh/extension';
-import { isLegacyPath, parsePath, tryParsePath } from '../path/parse-path.ts';
+import { parsePath, parseQuery } from '../path/parse-path.ts';
 import type { Path } from '../path/path.ts';
 import { firstMatch } from '../path/search.ts';
 import type { Document } from '../storage/document.ts';
@@ -10,13 +10,13 @@ import type { Node } from '../storage/node.ts';
 import { OPTIONAL, REST } from './arguments.ts';
 import { missingKey, missingPath, wrongKind } from './errors.ts';
 import { budgetOf, readDocument } from './keys.ts';
-import { Matches, mapMatches } from './matches.ts';
+import { isComputed, Matches, mapMatches, resolve } from './matches.ts';
 import { namesReply, respReply } from './replies.ts';
 
 interface Inspection {
   readonly name: string;
   readonly summary: string;
-  /** A legacy path that is invalid or has no match gives null, not an error. */
+  /** A legacy path that has no match gives null, not an error. */
   readonly isLenient?: boolean;
   /** In RESP3 the reply is inside one more array. */
   readonly isWrapped?: boolean;
@@ -25,6 +25,8 @@ interface Inspection {
   first(node: Node): Reply;
   all(document: Document, path: Path): Reply;
 }
+
+const ARGUMENTS = { key: arg.key(), path: OPTIONAL, ignored: REST };
 
 export const inspectCommands: readonly Command[] = [
   inspection({
@@ -69,12 +71,20 @@ export const inspectCommands: readonly Command[] = [
         .charge()
         .reply((node) => (node.kind === 'object' ? namesReply(node) : null)),
   }),
-  inspection({
+  defineCommand({
     name: 'json.resp',
     summary: 'Returns the values at a path as nested arrays.',
-    withoutKey: () => null,
-    first: respReply,
-    all: (document, path) => new Matches(document, path).charge().reply(respReply),
+    args: ARGUMENTS,
+    run({ key, path: source }, call) {
+      const budget = budgetOf(call);
+      const document = readDocument(key, budget);
+      const query = parseQuery(source, budget);
+      if (document === null) return null;
+      const path = resolve(document, query);
+      if (isComputed(path) || !path.isLegacy)
+        return new Matches(document, path).charge().reply(respReply);
+      return respReply(firstMatch(document, path) ?? missingPath());
+    },
   }),
   inspection({
     name: 'json.debug memory',
@@ -98,23 +108,19 @@ function inspection(facts: Inspection): Command {
   return defineCommand({
     name: facts.name,
     summary: facts.summary,
-    args: { key: arg.key(), path: OPTIONAL, ignored: REST },
+    args: ARGUMENTS,
     run({ key, path }, call) {
-      const result = inspect(facts, readDocument(key, budgetOf(call)), path);
+      const budget = budgetOf(call);
+      const result = inspect(facts, readDocument(key, budget), parsePath(path, budget));
       return facts.isWrapped && call.protocol === 3 ? [result] : result;
     },
   });
 }
 
-function inspect(
-  facts: Inspection,
-  document: Document | null,
-  source: Uint8Array | undefined,
-): Reply {
-  if (document === null) return facts.withoutKey(isLegacyPath(source));
-  if (!isLegacyPath(source)) return facts.all(document, parsePath(source, document.budget));
-  const path = (facts.isLenient ? tryParsePath : parsePath)(source, document.budget);
-  const node = path && firstMatch(document, path);
+function inspect(facts: Inspection, document: Document | null, path: Path): Reply {
+  if (document === null) return facts.withoutKey(path.isLegacy);
+  if (!path.isLegacy) return facts.all(document, path);
+  const node = firstMatch(document, path);
   if (node !== null) return facts.first(node);
   return facts.isLenient ? null : missingPath();
 }

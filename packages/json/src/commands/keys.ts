@@ -14,8 +14,11 @@ import { missingKey } from './errors.ts';
 
 export const documentType: ValueType = { name: 'ReJSON-RL', rdb: rdbFormat };
 
+/** The limits of work of those calls whose server does not have the default. */
+export const WORK_LIMITS: WeakMap<Call, number> = new WeakMap();
+
 export function budgetOf(call: Call): Budget {
-  return new Budget(!call.isReplayed);
+  return new Budget(!call.isReplayed, WORK_LIMITS.get(call));
 }
 
 /** Throws RedisJSON's error, which is not WRONGTYPE, if the key has another type. */

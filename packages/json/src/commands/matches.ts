@@ -1,29 +1,63 @@
 // Hot path. Runs a command for each match of its path. All matches are found and charged first, so that a refusal comes before the work.
 
 import type { Reply } from '@slotmesh/extension';
-import { IntList } from '../buffers.ts';
-import type { Path } from '../path/path.ts';
+import { IntList, Output } from '../buffers.ts';
+import { isPath } from '../path/parse-path.ts';
+import type { Expression, Path, Query } from '../path/path.ts';
+import { forEach, some } from '../path/results.ts';
 import { NO_ROUTE, Routes } from '../path/routes.ts';
-import { firstMatch, forEachMatch } from '../path/search.ts';
-import type { Document } from '../storage/document.ts';
+import { compute, firstMatch, forEachMatch } from '../path/search.ts';
+import { Document } from '../storage/document.ts';
 import { type Kind, Node } from '../storage/node.ts';
 import { missingPath } from './errors.ts';
 import { listReply } from './replies.ts';
 
-/** The matches of a read, off the heap. */
+/** Which of its readings a query has in this document. */
+export function resolve(document: Document, query: Query): Path | Expression {
+  if (!isPath(query)) return query.computed!;
+  if (query.computed === null || firstMatch(document, query) !== null) return query;
+  return some(compute(document, query.computed), () => true) ? query.computed : query;
+}
+
+/** Computed values are always a list, also after a legacy path. */
+export function isComputed(target: Path | Expression): target is Expression {
+  return 'kind' in target;
+}
+
+/** The matches or the computed values of a read, off the heap. */
 export class Matches {
   /** The stored size of all matches, which is at least that of their text. */
   bytes = 0;
   readonly #document: Document;
   readonly #ranges = new IntList();
 
-  constructor(document: Document, path: Path) {
+  constructor(document: Document, path: Path | Expression) {
+    if (isComputed(path)) {
+      this.#document = this.#collect(document, path);
+      return;
+    }
     this.#document = document;
     forEachMatch(document, path, (node) => {
       this.#ranges.push(node.start);
       this.#ranges.push(node.end);
       this.bytes += node.bytes;
     });
+  }
+
+  /** Copies the values into a document of their own. */
+  #collect(document: Document, expression: Expression): Document {
+    const { budget } = document;
+    const values = compute(document, expression);
+    forEach(values, (node) => {
+      budget.countMatch();
+      this.#ranges.push(this.bytes);
+      this.bytes += node.bytes;
+      this.#ranges.push(this.bytes);
+    });
+    budget.countComputed(this.bytes);
+    const out = new Output(this.bytes);
+    forEach(values, (node) => node.document.copyTo(out, node.start, node.end));
+    return new Document(out.view(), budget);
   }
 
   get count(): number {

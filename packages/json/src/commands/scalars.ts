@@ -2,11 +2,10 @@
 
 import { arg, type Command, CommandError, defineCommand } from '@slotmesh/extension';
 import { asciiBytes, Output } from '../buffers.ts';
-import { parsePath } from '../path/parse-path.ts';
 import { appendString, replace } from '../storage/edit.ts';
 import { formatNumber, isInt64, type JsonNumber, readNumber } from '../text/numbers.ts';
 import { CLOSE_ARRAY, COMMA, isDigit, OPEN_ARRAY, QUOTE } from '../text/syntax.ts';
-import { OPTIONAL, operandOf, REST } from './arguments.ts';
+import { OPTIONAL, operandOf, REST, writePathOf } from './arguments.ts';
 import { missingPath, wrongKind } from './errors.ts';
 import { budgetOf, editDocument } from './keys.ts';
 import { editedReply, editMatches } from './matches.ts';
@@ -26,7 +25,7 @@ const toggle = defineCommand({
   isDeterministic: true,
   run({ key, path: source }, call) {
     const document = editDocument(key, budgetOf(call));
-    const path = parsePath(source, document.budget);
+    const path = writePathOf(source, document.budget, call);
     const { results, last } = editMatches(document, path, {
       kind: 'boolean',
       apply(node) {
@@ -46,7 +45,7 @@ const strappend = defineCommand({
   isDeterministic: true,
   run({ key, pathOrValue, value }, call) {
     const document = editDocument(key, budgetOf(call));
-    const path = parsePath(value && pathOrValue, document.budget);
+    const path = writePathOf(value && pathOrValue, document.budget, call);
     let text: Uint8Array | undefined;
     const edited = editMatches(document, path, {
       kind: 'string',
@@ -94,7 +93,7 @@ function arithmetic(operation: Arithmetic): Command {
     isDeterministic: true,
     run({ key, path: source, value }, call) {
       const document = editDocument(key, budgetOf(call));
-      const path = parsePath(source, document.budget);
+      const path = writePathOf(source, document.budget, call);
       let operand: JsonNumber | undefined;
       const { results, last } = editMatches(document, path, {
         kind: 'number',

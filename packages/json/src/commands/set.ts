@@ -9,7 +9,6 @@ import {
   type WritableKey,
 } from '@slotmesh/extension';
 import { type Budget, DEPTH_MAX } from '../limits.ts';
-import { parsePath } from '../path/parse-path.ts';
 import type { Path, Selector } from '../path/path.ts';
 import { Routes } from '../path/routes.ts';
 import { firstMatch } from '../path/search.ts';
@@ -22,7 +21,7 @@ import { type Node, rootOf } from '../storage/node.ts';
 import type { Name } from '../text/names.ts';
 import { BF16, type FloatFormat, FP16, FP32, FP64 } from '../text/numbers.ts';
 import { type Json, parseJson } from '../text/parse-json.ts';
-import { optionOf, REST, wordOf } from './arguments.ts';
+import { optionOf, REST, wordOf, writePathOf } from './arguments.ts';
 import { tooDeep, wrongArity } from './errors.ts';
 import { budgetOf, editDocument, hasDocument, storeDocument } from './keys.ts';
 import { chargeCopies, routesOf } from './matches.ts';
@@ -42,9 +41,9 @@ const set = defineCommand({
     const { condition, floats } = readOptions('json.set', options);
     const exists = hasDocument(key);
     const json = parseJson(value, floats);
-    if (!exists && condition === 'XX') return null;
     const budget = budgetOf(call);
-    const path = parsePath(source, budget);
+    const path = writePathOf(source, budget, call);
+    if (!exists && condition === 'XX') return null;
     if (path.segments.length === 0) {
       if (exists && condition === 'NX') return null;
       storeDocument(key, json.text);
@@ -65,7 +64,7 @@ const mset = defineCommand({
     // As in RedisJSON, all paths refer to the documents as they were before the command.
     const plans = triples.map(({ key, path: source, value }) => {
       hasDocument(key);
-      const path = parsePath(source, budget);
+      const path = writePathOf(source, budget, call);
       if (path.segments.length === 0) return null;
       const document = editBelowRoot(key, budget);
       const found = findReplaced(document, path, routes, value.length);
@@ -102,7 +101,7 @@ const mergeCommand = defineCommand({
     const exists = hasDocument(key);
     const json = parseJson(value);
     const budget = budgetOf(call);
-    const path = parsePath(source, budget);
+    const path = writePathOf(source, budget, call);
     if (exists || path.segments.length > 0) {
       return mergeMatches(editBelowRoot(key, budget), path, json) ? OK : null;
     }
@@ -202,7 +201,6 @@ function findPlace(document: Document, path: Path): Place | null {
     return null;
   }
   const parent = firstMatch(document, {
-    isLegacy: false,
     isSingular: true,
     segments: path.segments.slice(0, -1),
   });

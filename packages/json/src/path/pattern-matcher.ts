@@ -46,17 +46,17 @@ export class PatternMatcher {
     this.#budget = budget;
   }
 
-  /** Whether the expression matches anywhere in the text. Both are valid UTF-8. An invalid expression matches nothing. */
-  matches(source: Uint8Array, text: Uint8Array): boolean {
+  /** Whether the expression matches a part of the text, or the whole. Both are valid UTF-8. An invalid expression matches nothing. */
+  matches(source: Uint8Array, text: Uint8Array, isWhole = false): boolean {
     let compiled = this.#compiled.find((each) => compareBytes(each.source, source) === 0);
     if (compiled === undefined) {
       compiled = { source, start: this.#compile(source) };
       if (this.#compiled.unshift(compiled) > CACHED_PATTERNS_MAX) this.#compiled.pop();
     }
-    return compiled.start !== null && this.#run(compiled.start, text);
+    return compiled.start !== null && this.#run(compiled.start, text, isWhole);
   }
 
-  #run(start: State, text: Uint8Array): boolean {
+  #run(start: State, text: Uint8Array, isWhole: boolean): boolean {
     let current: State[] = [];
     let following: State[] = [];
     for (let at = 0, previous = EDGE; ; ) {
@@ -66,18 +66,20 @@ export class PatternMatcher {
         while ((text[at] & 0xc0) === 0x80) code = (code << 6) | (text[at++] & 0x3f);
       }
       const step = ++this.#step;
-      for (let state: State | undefined = start; state !== undefined; state = current.pop()) {
+      const first = isWhole && previous !== EDGE ? current.pop() : start;
+      for (let state = first; state !== undefined; state = current.pop()) {
         this.#budget.spend(STEP_WORK);
         if (state.step === step) continue;
         state.step = step;
-        if (state.next.length === 0) return true;
+        if (state.next.length === 0 && (!isWhole || code === EDGE)) return true;
         if (state.test !== null) {
           if (code !== EDGE && state.test(code)) following.push(state.next[0]);
         } else if (state.anchor === null || this.#isAt(state.anchor, previous, code)) {
           for (const next of state.next) current.push(next);
         }
       }
-      if (code === EDGE || (start.anchor === 'start' && following.length === 0)) return false;
+      const isAnchored = isWhole || start.anchor === 'start';
+      if (code === EDGE || (isAnchored && following.length === 0)) return false;
       [current, following] = [following, current];
       previous = code;
     }

@@ -1,17 +1,15 @@
 // Hot path. Finds the matches of a path depth first, without lists of intermediate results. Every step is charged to the budget.
 
 import { VISIT_WORK } from '../limits.ts';
-import { areEqual, compareScalars } from '../storage/compare.ts';
 import type { Document } from '../storage/document.ts';
 import { countItems, Items, itemAt, memberOf } from '../storage/items.ts';
 import { type Node, rootOf } from '../storage/node.ts';
-import type { Filter, Operand, Operator, Path, Segment, Selector } from './path.ts';
-import { PatternMatcher } from './pattern-matcher.ts';
+import { Evaluator } from './evaluator.ts';
+import { arrayOf } from './functions.ts';
+import type { Expression, Path, Segment, SegmentList, Selector } from './path.ts';
+import { collapsed, type Result, type Visitor } from './results.ts';
 
-/** Returns true to end the search. */
-type Visitor = (node: Node) => boolean;
-
-export function firstMatch(document: Document, path: Path): Node | null {
+export function firstMatch(document: Document, path: SegmentList): Node | null {
   let node: Node | null = rootOf(document);
   if (path.isSingular) {
     for (let i = 0; i < path.segments.length && node !== null; i++) {
@@ -35,6 +33,13 @@ export function forEachMatch(document: Document, path: Path, visit: (node: Node)
   });
 }
 
+/** The values of an expression such as `$.a.length()`. */
+export function compute(document: Document, expression: Expression): Result {
+  const root = rootOf(document);
+  const result = collapsed(new Search().evaluatorFor(document).evaluate(expression, root, root));
+  return result?.kind === 'matches' ? arrayOf(result, document.budget) : result;
+}
+
 /** As in RedisJSON, an index before the start of an array selects its first item. */
 export function select(node: Node, selector: Selector): Node | null {
   if (selector.kind === 'name') return node.kind === 'object' ? memberOf(node, selector) : null;
@@ -46,14 +51,29 @@ function fromStart(array: Node, index: number): number {
 }
 
 class Search {
-  #matcher: PatternMatcher | null = null;
+  #evaluator: Evaluator | null = null;
+
+  evaluatorFor({ budget }: Document): Evaluator {
+    this.#evaluator ??= new Evaluator(budget, (start, path) => this.#find(start, path));
+    return this.#evaluator;
+  }
 
   /** Applies the segments from number `i` on. Returns whether the visitor has ended the search. */
   walk(node: Node, segments: readonly Segment[], i: number, root: Node, visit: Visitor): boolean {
     node.document.charge(VISIT_WORK);
     if (i === segments.length) return visit(node);
-    if (!node.isContainer) return false;
-    const segment = segments[i];
+    return node.isContainer && this.#step(segments[i], node, segments, i, root, visit);
+  }
+
+  /** Applies segment `i`, or one selector of it, and then the later segments. */
+  #step(
+    segment: Segment,
+    node: Node,
+    segments: readonly Segment[],
+    i: number,
+    root: Node,
+    visit: Visitor,
+  ): boolean {
     switch (segment.kind) {
       case 'name':
       case 'index': {
@@ -63,24 +83,16 @@ class Search {
       case 'union':
         for (const selector of segment.selectors) {
           node.document.charge(VISIT_WORK);
-          const item = select(node, selector);
-          if (item !== null && this.walk(item, segments, i + 1, root, visit)) return true;
+          if (this.#step(selector, node, segments, i, root, visit)) return true;
         }
         return false;
-      case 'slice': {
-        if (node.kind !== 'array') return false;
-        const end = fromStart(node, segment.to);
-        const items = new Items(node).skip(fromStart(node, segment.from));
-        for (let item = items.next(); item !== null && item.index < end; item = items.next()) {
-          if (this.walk(item, segments, i + 1, root, visit)) return true;
-          items.skip(segment.step - 1);
-        }
-        return false;
-      }
+      case 'slice':
+        return someOfSlice(node, segment, (item) => this.walk(item, segments, i + 1, root, visit));
       case 'items': {
+        const { filter } = segment;
         const items = new Items(node);
         for (let item = items.next(); item !== null; item = items.next()) {
-          if (segment.filter !== null && !this.#passes(item, segment.filter, root)) continue;
+          if (filter && !this.evaluatorFor(node.document).passes(filter, item, root)) continue;
           if (this.walk(item, segments, i + 1, root, visit)) return true;
         }
         return false;
@@ -96,54 +108,40 @@ class Search {
     }
   }
 
-  /** A comparison holds if it holds for any pair of values. Only `!=` needs all pairs to differ. */
-  #passes(node: Node, filter: Filter, root: Node): boolean {
-    switch (filter.kind) {
-      case 'and':
-        return filter.filters.every((each) => this.#passes(node, each, root));
-      case 'or':
-        return filter.filters.some((each) => this.#passes(node, each, root));
-      case 'exists':
-        return this.#some(node, filter.operand, root, () => true);
-      case 'compare': {
-        const { operator, left, right } = filter;
-        const holds = this.#some(node, left, root, (a) =>
-          this.#some(node, right, root, (b) => this.#holds(a, operator, b)),
-        );
-        // RedisJSON applies a regular expression only to strings of the document.
-        if (operator === '=~' && left.kind === 'literal') return false;
-        return operator === '!=' ? !holds : holds;
-      }
-    }
-  }
-
   /** As in RedisJSON, `$` in a filter inside a path from `@` means that `@`. */
-  #some(node: Node, operand: Operand, root: Node, visit: Visitor): boolean {
-    if (operand.kind === 'literal') {
-      operand.value.document.charge(VISIT_WORK + operand.value.bytes);
-      return visit(operand.value);
+  #find(start: Node, { isSingular, segments }: SegmentList): Result {
+    if (!isSingular) {
+      return { kind: 'matches', some: (visit) => this.walk(start, segments, 0, start, visit) };
     }
-    const start = operand.kind === 'root' ? root : node;
-    return this.walk(start, operand.segments, 0, start, visit);
+    let node: Node | null = start;
+    let i = 0;
+    while (i < segments.length && node !== null) node = select(node, segments[i++] as Selector);
+    start.document.charge((i + 1) * VISIT_WORK);
+    return node;
   }
+}
 
-  #holds(a: Node, operator: Operator, b: Node): boolean {
-    switch (operator) {
-      case '==':
-      case '!=':
-        return areEqual(a, b, false);
-      case '<':
-        return compareScalars(a, b) < 0;
-      case '<=':
-        return compareScalars(a, b) <= 0;
-      case '>':
-        return compareScalars(a, b) > 0;
-      case '>=':
-        return compareScalars(a, b) >= 0;
-      case '=~':
-        if (a.kind !== 'string' || b.kind !== 'string') return false;
-        this.#matcher ??= new PatternMatcher(a.document.budget);
-        return this.#matcher.matches(b.string(), a.string());
+function someOfSlice(
+  array: Node,
+  { from, to, step }: Segment & { kind: 'slice' },
+  visit: Visitor,
+): boolean {
+  if (array.kind !== 'array' || step === 0) return false;
+  if (step > 0) {
+    const end = to === null ? Infinity : fromStart(array, to);
+    const items = new Items(array).skip(fromStart(array, from ?? 0));
+    for (let item = items.next(); item !== null && item.index < end; item = items.next()) {
+      if (visit(item)) return true;
+      items.skip(step - 1);
     }
+    return false;
   }
+  const count = countItems(array);
+  const bounded = (index: number): number =>
+    index < 0 ? Math.max(count + index, -1) : Math.min(index, count - 1);
+  const end = to === null ? -1 : bounded(to);
+  for (let index = bounded(from ?? -1); index > end; index += step) {
+    if (visit(itemAt(array, index)!)) return true;
+  }
+  return false;
 }

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { load, runOn, savedText, stored } from './plain-value.ts';
+import { randomPath } from './random-paths.ts';
 import { SAMPLES } from './samples.ts';
 
 const DOCUMENTS = [
@@ -76,7 +77,7 @@ for (let round = Number(process.argv[3]); round > 0; round--) {
 
   const value = stored(document);
   const name = pick(COMMANDS);
-  const path = mutated(pick(PATHS));
+  const path = mutated(below(2) ? pick(PATHS) : randomPath(below));
   const operand = pick(['7', '"s"', '{"a":null,"b":[1]}']);
   const args = {
     path: name === 'get' ? [path] : path,
@@ -90,6 +91,12 @@ for (let round = Number(process.argv[3]); round > 0; round--) {
   };
   refusalOf('path', () => runOn(value, `json.${name}`, args));
   checkCanonical(value);
+
+  const valid = randomPath(below);
+  const read = (source: string | Uint8Array): unknown =>
+    JSON.parse(utf8.decode(runOn(stored(DOCUMENTS[0]), 'json.get', { path: [source] })));
+  assert.doesNotThrow(() => read(valid), valid);
+  refusalOf('expression', () => read(mutated(valid)));
 
   const { parts, version } = pick(SAMPLES);
   const at = below(parts.length);
