@@ -28,6 +28,9 @@ export interface RuleContext {
 
 const DATABASE_MAX = 2 ** 31 - 1;
 const UNKNOWN = 'Unknown command or category name in ACL';
+/** Categories and module commands of Redis 8 that this server lacks. A rule for one is kept, and has no effect. */
+const MISSING_FEATURES =
+  /^(@(search|timeseries|cuckoo|cms|topk|tdigest|array)|(_?ft|ts|cf|cms|topk|tdigest)\.\w+)$/;
 
 export function noGrants({ allChannelsByDefault }: RuleContext): Grants {
   const channels = allChannelsByDefault ? null : new Set<string>();
@@ -135,7 +138,7 @@ function addCommandRule(grants: Grants, rule: string, context: RuleContext): voi
 
 /** A command without subcommands can be allowed for one first argument, `+select|0`, but not forbidden for one. */
 function isKnown(rule: string, catalog: CommandCatalog): boolean {
-  if (catalog.named(rule.slice(1)) !== null) return true;
+  if (catalog.named(rule.slice(1)) !== null || MISSING_FEATURES.test(rule.slice(1))) return true;
   const bar = rule.lastIndexOf('|');
   const command = rule[0] === '+' && bar > 0 ? catalog.find(rule.slice(1, bar)) : null;
   if (command === null) return false;
