@@ -16,9 +16,11 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
   'No client of the simulator asks a Sentinel.':
     'slotmesh-sentinel-port slotmesh-sentinel-name slotmesh-sentinel-announce-port slotmesh-sentinel-tls',
   'The workload needs these extensions.': 'slotmesh-json slotmesh-bloom',
+  'No path of the workload comes near this limit.': 'slotmesh-json-max-work',
   'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',
   'They are hidden, and have no effect.': `debug-context enable-debug-assert events-per-io-thread io-threads-always-active
     loading-process-events-interval-bytes min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply
     min-string-size-avoid-copy-reply-threaded req-res-logfile use-exit-on-panic watchdog-period`,
-  'The server refuses other values than the default.': `socket-mark-id locale-collate unixsocketgroup client-default-resp rdma-port`,
+  'The server refuses other values than the default.': `socket-mark-id locale-collate unixsocketgroup client-default-resp rdma-port
+    bf-error-rate bf-expansion-factor bf-initial-size`,
 };

@@ -41,7 +41,7 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
 /** What is refused, besides the directives that take only their default. */
 const REFUSED: readonly (readonly [what: string, why: string])[] = [
   [
-    '`loadmodule` of a `.so` file',
+    '`loadmodule` of a `.so` file, except [those of Redis 8](#the-modules-of-redis-8)',
     'it loads [extensions](extensions.md#loading), not machine code',
   ],
 ];
@@ -64,6 +64,17 @@ The node and the [proxy](proxy.md#settings) read UTF-8 and UTF-16, with or witho
 A comment has a line of its own, and may be in any encoding. A value with spaces needs straight quotes. A file has at most 4 MiB.
 Values are UTF-8 text, also on the command line and in CONFIG SET. For a password with other bytes, use ACL SETUSER.
 CONFIG REWRITE keeps the comments, and writes UTF-8 with LF. It fails and keeps the old file if a start would refuse the new one, such as for its size: keep many users in an \`aclfile\`.
+
+## The modules of Redis 8
+
+The stock configuration of Redis 8 starts as it is. The files of its modules need not exist, and CONFIG REWRITE keeps their lines.
+
+| line | effect |
+|---|---|
+| \`loadmodule\` of \`rejson.so\` or \`redisbloom.so\` | none: [JSON](json.md) and [Bloom filters](bloom.md) are built in. The arguments of RedisBloom count as its directives |
+| \`bf-error-rate\`, \`bf-initial-size\`, \`bf-expansion-factor\` | [only the default](#refused) is accepted |
+| \`loadmodule\` of \`redisearch.so\` or \`redistimeseries.so\`; \`search-*\`, \`ts-*\`, \`cf-*\` | skipped, and named in the log. CONFIG GET and SET do not know them. The commands and values of these features are refused |
+| an ACL rule for such a feature, as \`-@search\` or \`+ts.add\` | kept, without an effect |
 
 ## What differs
 

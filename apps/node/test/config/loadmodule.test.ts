@@ -62,7 +62,7 @@ test.each([
     'rename-command get own.ping\nloadmodule g.mjs',
     'given the name',
   ],
-  ['rejson.so', '', 'loadmodule rejson.so', 'are built in'],
+  ['other.so', '', 'loadmodule other.so', 'are built in'],
   ['h.mjs', '', 'user ada +@bloom\nslotmesh-bloom no', 'Unknown command or category'],
 ])('%s is refused with the reason', (file, source, text, reason) => {
   expect(() => load(file, source, text)).toThrow(reason);

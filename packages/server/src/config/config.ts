@@ -6,7 +6,13 @@ import { splitArguments } from '@slotmesh/conf-file';
 import type { Extension } from '@slotmesh/extension';
 import { DeclaredUsers } from './declared-users.ts';
 import { DefaultUser } from './default-user.ts';
-import { BUNDLED_EXTENSIONS, Extensions, extensionOf, type ImportModule } from './extensions.ts';
+import {
+  BUNDLED_EXTENSIONS,
+  changesExtensions,
+  Extensions,
+  extensionOf,
+  type ImportModule,
+} from './extensions.ts';
 import { RenamedCommands } from './renamed-commands.ts';
 import { type Directive, DirectiveError, type FileContext } from './table/directive.ts';
 import { DIRECTIVES, findDirective } from './table/index.ts';
@@ -49,6 +55,8 @@ export class Config {
   readonly #directories: Directories;
   /** @internal */
   readonly extensions: Extensions = new Extensions(this);
+  /** The lines for modules of Redis that this server lacks, without their values. @internal */
+  readonly skipped: Set<string> = new Set();
   /** What `user` lines and `requirepass` say of the users. */
   readonly declaredUsers: DeclaredUsers = new DeclaredUsers(this);
   /** The login of the user `default`. */
@@ -122,7 +130,7 @@ export class Config {
   /** The directives that differ from their default and have no effect. */
   ignored(): string[] {
     const isIgnored = (one: Directive) => !one.used && this.textOf(one) !== one.standard;
-    return DIRECTIVES.filter(isIgnored).map(({ name }) => name);
+    return [...DIRECTIVES.filter(isIgnored).map(({ name }) => name), ...this.skipped];
   }
 
   // ---- setting -----------------------------------------------------------------------------------------------------
@@ -136,7 +144,7 @@ export class Config {
     const first = !this.#given.has(directive.name);
     this.#given.add(directive.name);
     this.#values.set(directive.name, this.#parse(directive, args, { first }));
-    if (BUNDLED_EXTENSIONS.has(directive.name as DirectiveName<'boolean'>)) this.#commandsChanged();
+    if (changesExtensions(directive.name)) this.#commandsChanged();
     this.declaredUsers.directiveLoaded(directive.name);
   }
 

@@ -5,6 +5,7 @@ import { bloom } from '@slotmesh/bloom';
 import { commandsWith, ExtensionError, type ServedCommands } from '@slotmesh/commands/internal';
 import type { Extension } from '@slotmesh/extension';
 import { json } from '@slotmesh/json';
+import { jsonWithWorkLimit } from '@slotmesh/json/internal';
 import { DirectiveError } from './table/directive.ts';
 import type { DirectiveName } from './table/names.ts';
 
@@ -20,13 +21,25 @@ export const BUNDLED_EXTENSIONS: ReadonlyMap<DirectiveName<'boolean'>, Extension
   ['slotmesh-bloom', bloom],
 ]);
 
+const JSON_WORK = 'slotmesh-json-max-work';
+
+/** Whether the served commands depend on this directive. */
+export function changesExtensions(name: string): boolean {
+  return name === JSON_WORK || BUNDLED_EXTENSIONS.has(name as DirectiveName<'boolean'>);
+}
+
+interface Settings {
+  isOn(name: DirectiveName<'boolean'>): boolean;
+  number(name: DirectiveName<'number'>): number;
+}
+
 export class Extensions {
   /** The arguments of each `loadmodule` line, by the absolute path of its file. */
   readonly files: Map<string, readonly string[]> = new Map();
-  readonly #config: { isOn(name: DirectiveName<'boolean'>): boolean };
+  readonly #config: Settings;
   #added: readonly Extension[] = [];
 
-  constructor(config: { isOn(name: DirectiveName<'boolean'>): boolean }) {
+  constructor(config: Settings) {
     this.#config = config;
   }
 
@@ -51,8 +64,9 @@ export class Extensions {
     const bundled = [...BUNDLED_EXTENSIONS].flatMap(([directive, one]) =>
       this.#config.isOn(directive) && !added.some((own) => own?.name === one.name) ? [one] : [],
     );
+    const limitedJson = jsonWithWorkLimit(this.#config.number(JSON_WORK));
     try {
-      return commandsWith([...bundled, ...added]);
+      return commandsWith([...bundled, ...added].map((one) => (one === json ? limitedJson : one)));
     } catch (error) {
       throw error instanceof ExtensionError ? new DirectiveError(error.message) : error;
     }

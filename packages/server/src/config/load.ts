@@ -12,6 +12,7 @@ import {
 import type { Config } from './config.ts';
 import { type Directive, DirectiveError, UnsupportedValueError } from './table/directive.ts';
 import { findDirective, RETIRED_DIRECTIVES } from './table/index.ts';
+import { isForMissingModule, redisModuleOf } from './table/redis-modules.ts';
 
 /** A line that is not accepted. The message starts with what redis-server 7.0 prints after the line. */
 export class ConfigFileError extends Error {
@@ -113,7 +114,7 @@ class Loader {
 
   load(source: ConfigSource, depth: number): void {
     for (const line of statementsOf(source.text)) {
-      atLine(source, line, () => this.#loadLine(source, line, depth));
+      atLine(source, line, () => this.#loadLine(source, line, argumentsOf(line.text), depth));
     }
   }
 
@@ -122,8 +123,8 @@ class Loader {
     for (const error of this.#unsupported.values()) throw error;
   }
 
-  #loadLine(source: ConfigSource, line: Line, depth: number): void {
-    const [first, ...args] = argumentsOf(line.text);
+  #loadLine(source: ConfigSource, line: Line, words: readonly string[], depth: number): void {
+    const [first, ...args] = words;
     const name = first.toLowerCase();
     const directive = findDirective(name);
     if (directive !== undefined) {
@@ -141,7 +142,12 @@ class Loader {
       declaredUsers.add(args, source, true);
       this.#lastChecks.push(() => atLine(source, line, () => declaredUsers.checkCommands(args)));
     } else if (name === 'loadmodule' && args.length >= 1) {
-      this.#config.loadModule(args);
+      const known = redisModuleOf(args);
+      if (known === null) this.#config.loadModule(args);
+      else if (!known.isBuiltIn) this.#config.skipped.add(`loadmodule ${args[0]}`);
+      for (const setting of known?.settings ?? []) this.#loadLine(source, line, setting, depth);
+    } else if (isForMissingModule(name) && args.length >= 1) {
+      this.#config.skipped.add(name);
     } else if (name === 'rename-command' && args.length === 2) {
       this.#config.renamedCommands.add(args[0], args[1]);
     } else if (!(RETIRED_DIRECTIVES.has(name) && args.length === 1)) {

@@ -97,6 +97,16 @@ export function integer(
   return [kind, String(standard)];
 }
 
+/** A decimal number between 0 and 1. */
+export function fraction(standard: number): KindAndStandard {
+  const kind = single((text) => {
+    const value = Number(text);
+    if (value > 0 && value < 1) return String(value);
+    throw new DirectiveError('argument must be a number between 0 and 1 exclusive');
+  });
+  return [kind, String(standard)];
+}
+
 /** A size in bytes, with units. */
 export function memory(
   standard: bigint | number,

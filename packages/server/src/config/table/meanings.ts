@@ -136,6 +136,8 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   Extensions: {
     'slotmesh-json': 'Loads the bundled extension for JSON documents.',
+    'slotmesh-json-max-work':
+      'The [work](json.md#limits) that the JSON paths of one command may take; 0 = no limit.',
     'slotmesh-bloom': 'Loads the bundled extension for Bloom filters.',
     'slotmesh-replica-modules':
       'Modules that all replicas of Redis or Valkey have, such as `"ReJSON bf"`. They cannot announce them.',

@@ -2,6 +2,7 @@
 
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
+import { DEFAULT_WORK_MAX } from '@slotmesh/json/internal';
 import { directive } from './directive.ts';
 import {
   bool,
@@ -85,6 +86,7 @@ export const SERVER_DIRECTIVES = [
   directive('enable-protected-configs', PERMISSION, { fixed, used }),
   directive('enable-debug-command', PERMISSION, { fixed, used }),
   directive('slotmesh-json', bool('yes'), { fixed, used }),
+  directive('slotmesh-json-max-work', integer(DEFAULT_WORK_MAX, 0, LONG_MAX), { fixed, used }),
   directive('slotmesh-bloom', bool('yes'), { fixed, used }),
   directive('slotmesh-replica-modules', wordList(), { used }),
   directive('enable-module-command', PERMISSION, { fixed }),
