@@ -12,11 +12,12 @@ const WRITES = `json.set @ $ ${DOCUMENT}; json.set @ . ${DOCUMENT} NX; json.set 
   json.mset @ $ ${DOCUMENT} @ $ ${DOCUMENT}; json.mset @ $.n # @ .m#.x #; json.merge @ $ {"m#":null,"n":#}; json.del @ $.a[#]; json.del @
   json.forget @ $.m#; json.clear @ $.a; json.toggle @ $.b; json.numincrby @ $..n #; json.nummultby @ .n 1.#; json.numpowby @ $.n 2
   json.strappend @ $.s "#"; json.arrappend @ $.a # #; json.arrinsert @ $.* 1 #; json.arrpop @ .a; json.arrtrim @ $.a 1 #
+  json.del @ $.a[?!(@<#)]; json.numincrby @ $.a[::-2,0] #; json.arrappend @ $[?length(@)<#] #
   bf.reserve @ 0.1 1; bf.reserve @ 0.1 2 NONSCALING; bf.reserve @ 0.01 15000; bf.add @ ##; bf.madd @ # ## ###; bf.loadchunk @ 3 ##
   bf.insert @ CAPACITY 2 ITEMS # ##; bf.insert @ CAPACITY 1 EXPANSION 12000 ITEMS ##
   board.score @ @ a #; board.score @ @ p# ##; board.close @ @`;
 const READS = `json.get @; json.get @ $..n $.a; json.mget @ @ $.n; json.type @ $.*; json.strlen @ $.s; json.arrlen @ .a
-  json.arrindex @ $.a #; json.objkeys @; json.objlen @ $; json.resp @ $.a
+  json.arrindex @ $.a #; json.objkeys @; json.objlen @ $; json.resp @ $.a; json.get @ $.a.length()*#
   bf.exists @ #; bf.mexists @ # ##; bf.card @; bf.info @; bf.debug @; bf.scandump @ 0; board.top @`;
 
 const TEMPLATES = `${WRITES};${READS}`.split(/\s*[;\n]\s*/).map((text) => text.split(' '));
