@@ -33,9 +33,13 @@ export function commandsWith(extensions: readonly Extension[]): ServedCommands {
   return cached.served;
 }
 
-/** What a replica announces for an extension: its name, and each version that its types read. */
-export function announcedNames({ name, types = [] }: Extension): string[] {
-  return [name, ...types.flatMap((type) => versionedNames(type.name, type.version ?? 0))];
+/** What a replica announces for an extension: its name, its features, and each version that its types read. */
+export function announcedNames({ name, features = [], types = [] }: Extension): string[] {
+  return [
+    name,
+    ...features,
+    ...types.flatMap((type) => versionedNames(type.name, type.version ?? 0)),
+  ];
 }
 
 function build(extensions: readonly Extension[]): ServedCommands {

@@ -45,6 +45,8 @@ export interface Call {
   readonly execute: Execute<string>;
   /** The same, with bytes for the strings of the reply. */
   readonly executeBinary: Execute<Uint8Array>;
+  /** This call needs one of the extension's `features`. While a replica lacks it, all get the changed bytes. @internal */
+  usesFeature?(name: string): void;
 }
 
 /** Returns the command. TypeScript infers the types of the handler's arguments from `args`. */

@@ -3,8 +3,8 @@ import type { ValueType } from './value-type.ts';
 
 /** What a server loads. It is trusted code, with all rights of the process. */
 export interface Extension {
-  /** The version of this package's interface. A server refuses one that it does not know. */
-  readonly apiVersion: 1 | 2;
+  /** The version of this package's interface. A server refuses one that it does not know. {@link defineExtension} raises it where needed. */
+  readonly apiVersion: 1;
   /** Letters, digits, `-` and `_`. MODULE LIST, INFO and errors show it. */
   readonly name: string;
   /** A whole number for MODULE LIST; 1 by default. */
@@ -14,11 +14,13 @@ export interface Extension {
   readonly commands: readonly Command[];
   /** All types that the commands use. */
   readonly types?: readonly ValueType[];
+  /** What its commands understand, and earlier versions did not. Replicas announce these names. @internal */
+  readonly features?: readonly string[];
 }
 
 /** Completes an extension. A file for `loadmodule` exports it as its default. */
 export function defineExtension(extension: Omit<Extension, 'apiVersion'>): Extension {
   // A server that knows only 1 would store the values without their versions.
   const hasVersions = extension?.types?.some?.((type) => type?.version !== undefined);
-  return { apiVersion: hasVersions ? 2 : 1, ...extension };
+  return { apiVersion: (hasVersions ? 2 : 1) as 1, ...extension };
 }

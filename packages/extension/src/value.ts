@@ -6,9 +6,6 @@ export interface Value {
   readonly length: number;
   getUint8(at: number): number;
   getUint32(at: number): number;
-  getBigInt64(at: number): bigint;
-  getBigUint64(at: number): bigint;
-  getFloat32(at: number): number;
   getFloat64(at: number): number;
   /** A copy of the bytes from `start` up to `end`; all by default. */
   slice(start?: number, end?: number): Uint8Array;
@@ -23,9 +20,6 @@ export interface Value {
 export interface WritableValue extends Value {
   setUint8(at: number, value: number): void;
   setUint32(at: number, value: number): void;
-  setBigInt64(at: number, value: bigint): void;
-  setBigUint64(at: number, value: bigint): void;
-  setFloat32(at: number, value: number): void;
   setFloat64(at: number, value: number): void;
   /** Replaces the bytes from `start` up to `end` by a copy of `bytes`, which may have another length. */
   splice(start: number, end: number, bytes: Uint8Array): void;

@@ -1,4 +1,5 @@
 import { defineExtension, type Extension } from '@slotmesh/extension';
+import { NEWER_PATHS } from './commands/arguments.ts';
 import { arrayCommands } from './commands/arrays.ts';
 import { deleteCommands } from './commands/delete.ts';
 import { getCommands } from './commands/get.ts';
@@ -13,6 +14,7 @@ export const json: Extension = defineExtension({
   name: 'ReJSON',
   version: 80800,
   category: 'json',
+  features: [NEWER_PATHS],
   types: [documentType],
   commands: [
     ...getCommands,

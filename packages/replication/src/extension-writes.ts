@@ -36,6 +36,9 @@ export class ExtensionWrites {
       const isOnline = this.#context.isPrimary && replica.isStreaming;
       if (!isOnline || !this.#lacks(replica, extension, isPatch)) continue;
       const address = `${replica.host}:${replica.listeningPort}`;
+      if (!this.#lacks(replica, extension, false)) {
+        return `ERR the replica ${address} has ${extension} as a module, and would lose this write, which only slotmesh can replicate`;
+      }
       const [type, version] = extension.split('@');
       const lack = version
         ? `the type ${type} in version ${version}`
@@ -45,6 +48,14 @@ export class ExtensionWrites {
     this.#marks[isPatch ? 1 : 0].offsets.set(extension, PENDING);
     this.#hasPending = true;
     return null;
+  }
+
+  /** For a write that a primary can also send in another form. False if a replica needs that. Otherwise notes the write. */
+  admitFeature(name: string): boolean {
+    for (const replica of this.#table.attached) {
+      if (this.#context.isPrimary && this.#lacks(replica, name, false)) return false;
+    }
+    return this.admit(name, false) === null;
   }
 
   /** To be called before the stream is sent. */

@@ -266,6 +266,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#side.extensionWrites.admit(extension, isPatch);
   }
 
+  /** Whether replicas may get a command that needs this feature of an extension. @internal */
+  admitFeature(name: string): boolean {
+    return this.#side.extensionWrites.admitFeature(name);
+  }
+
   /** As `appendCommand`, with the bytes of whole commands as RESP arrays; none of them may be a SELECT. */
   append(db: number, bytes: Uint8Array, start = 0, end: number = bytes.length): void {
     if (!this.isWriting) return;

@@ -4,7 +4,7 @@ import type { Call } from '@slotmesh/extension';
 import type { ArgumentCursor } from './argument-parser.ts';
 import { InnerCommands } from './inner-commands.ts';
 
-/** All members are getters, so a handler can destructure them and pays only for those. */
+/** The public members are getters, so a handler can destructure them and pays only for those. */
 export class HandlerCall implements Call {
   readonly #cursor: ArgumentCursor;
 
@@ -32,6 +32,14 @@ export class HandlerCall implements Call {
 
   get executeBinary(): Call['executeBinary'] {
     return this.#executor(true) as Call['executeBinary'];
+  }
+
+  usesFeature(name: string): void {
+    const { scope } = this.#cursor;
+    const { replication } = scope.context.server;
+    // The target of a migration announces nothing.
+    if (scope.context.isFollowed || replication?.admitFeature?.(name) === false)
+      scope.isRepeatable = false;
   }
 
   #executor(isBinary: boolean): (...words: unknown[]) => unknown {

@@ -187,6 +187,8 @@ export interface ReplicationPort {
    * bytes, not a command or a payload. @internal
    */
   admitExtension?(extension: string, isPatch: boolean): string | null;
+  /** Whether replicas may get a command that needs this feature of an extension. @internal */
+  admitFeature?(name: string): boolean;
 }
 
 /** The state of a server without replication. */

@@ -15,13 +15,17 @@ export const OPTIONAL: Argument<Uint8Array | undefined> = arg.optional(arg.bytes
 /** Options, or the surplus arguments that RedisJSON ignores. */
 export const REST: Argument<Uint8Array[] | undefined> = arg.optional(arg.many(arg.bytes()));
 
+export const NEWER_PATHS = 'ReJSON-paths';
+
 /**
- * The path of a write. Redis skips a command of its primary that it cannot parse, so replicas must not get a path that is not portable.
- * A command that has read the time is sent as its effects, and is refused while a replica cannot apply those.
+ * The path of a write. Redis skips a command of its primary that it cannot parse, so only replicas that announce it get a path that is not portable.
+ * A server that cannot ask for that sends the effects of a command that has read the time.
  */
 export function writePathOf(source: Uint8Array | undefined, budget: Budget, call: Call): Path {
   const path = parsePath(source, budget);
-  if (!path.isPortable) void call.nowMs;
+  if (path.isPortable) return path;
+  if (call.usesFeature !== undefined) call.usesFeature(NEWER_PATHS);
+  else void call.nowMs;
   return path;
 }
 

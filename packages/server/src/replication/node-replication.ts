@@ -551,6 +551,11 @@ export class NodeReplication implements ReplicationPort, Stage {
     return this.#machine.admitExtension(extension, isPatch);
   }
 
+  /** @internal */
+  admitFeature(name: string): boolean {
+    return this.#machine.admitFeature(name);
+  }
+
   streamTorn(): void {
     this.#upstream.streamTorn();
   }

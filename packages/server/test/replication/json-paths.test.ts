@@ -33,13 +33,38 @@ test.each([
   expect(replica.received.match(/JSON\.\w+/g)).toEqual(['JSON.SET']);
 });
 
-test('a replica gets the result of a write with a newer path, and need not parse it', () => {
+test('a replica that knows newer paths gets the command', () => {
   const machines = new Machines(['', ''], 1);
   machines.call(0, 'JSON.SET k $ [1,2,3]');
   expect(machines.call(0, 'JSON.DEL k $[?!(@==2)]')).toBe(2);
   machines.time.advance(100);
   expect(machines.call(1, 'JSON.GET k', ['READONLY'])).toBe('[2]');
-  expect(machines.call(1, 'INFO commandstats')).not.toContain('json.del');
+  expect(machines.call(1, 'INFO commandstats')).toContain('json.del');
+});
+
+test('a replica of an earlier release gets the document, and never the command from the backlog', () => {
+  const node = LoneServer.running({ config: 'repl-diskless-sync-delay 0' });
+  const attach = (psync) => {
+    const replica = node.connect();
+    for (const command of ['REPLCONF capa eof capa extension:ReJSON', psync, 'REPLCONF ACK 0']) {
+      replica.write(`${command}\r\n`);
+      node.time.advance(200);
+    }
+    return replica;
+  };
+  const replica = attach('PSYNC ? -1');
+  node.run('JSON.SET k $ [1,2,3]');
+  expect(node.run('JSON.DEL k $[?!(@<3)]')).toBe(':1\r\n');
+  expect(replica.received.match(/JSON\.\w+|SLOTMESH\.\w+/g)).toEqual([
+    'JSON.SET',
+    'SLOTMESH.PATCH',
+  ]);
+  const [, id, offset] = /FULLRESYNC (\w+) (\d+)/.exec(replica.received);
+  const resume = `PSYNC ${id} ${Number(offset) + 1}`;
+  expect(attach(resume).received).toContain('CONTINUE');
+  node.run('CLIENT KILL TYPE replica');
+  expect(node.run('JSON.DEL k $[?!(@<2)]')).toBe(':1\r\n');
+  expect(attach(resume).received).toContain('FULLRESYNC');
 });
 
 test('the limit of work is that of each node, and never applies to the writes of its primary', () => {
