@@ -58,7 +58,7 @@ async function measure(pair: Servers, players: number, quick: boolean): Promise<
         return [...heads[side], ...keys, `player:${states[side] % players}`, `${i % 100}`];
       };
       const isExpected = (reply: unknown): boolean => Array.isArray(reply) && reply.length === 6;
-      return sendChecked(pair[side], { what: 'a score', count, pipeline, command, isExpected });
+      return sendChecked(pair[side], { count, pipeline, command, isExpected });
     });
     rows.push({ players, pipeline, ...new Rounds(samples).cells('CPU us/command', 'Valkey CPU') });
   }

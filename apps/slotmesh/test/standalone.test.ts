@@ -145,6 +145,17 @@ describe.each([
     expect(await ask(port, 'LIMIT.TAKE', 'user:7', '10', '0.5')).toBe('1,9');
   });
 
+  it("runs the manual's leaderboard through restarts, a failover and both migrations", async () => {
+    cpSync(join(root, 'docs/examples/leaderboard.mjs'), join(project, 'leaderboard.mjs'));
+    const program = `import { testExtension } from 'slotmesh/testing';
+      import board from './leaderboard.mjs';
+      const writes = ['ada', 'bob'].map((name) => ['BOARD.SCORE', '{a}ranks', '{a}games', name, 7]);
+      await testExtension(board, { writes, reads: [['ZSCORE', '{a}ranks', 'ada']] });
+      console.log('passed');`;
+    writeFileSync(join(project, 'board-test.mjs'), program);
+    expect(await run(project, process.execPath, 'board-test.mjs')).toBe('passed\n');
+  });
+
   it.each(Object.keys(PROJECTS))('has both entries with their types for %s', async (folder) => {
     linkPackages(toolsOf(root), project);
     const examples = writeExamples(new Map([['example', EXAMPLE]]), project);

@@ -10,5 +10,5 @@ export { type Call, type Command, defineCommand } from './command.ts';
 export { defineExtension, type Extension } from './extension.ts';
 export type { Key, WritableKey } from './key.ts';
 export { CommandError, type Reply, reply, type TypedReply } from './reply.ts';
-export type { Value, WritableValue } from './value.ts';
+export type { StoredValue, Value, WritableStoredValue, WritableValue } from './value.ts';
 export type { LongString, RdbFormat, RdbPart, ValueType } from './value-type.ts';

@@ -1,6 +1,6 @@
 // A handler reaches the data only through the keys among its arguments. So redirections, ACL rules and migrations know all that it touches.
 
-import type { Value, WritableValue } from './value.ts';
+import type { StoredValue, WritableStoredValue } from './value.ts';
 import type { ValueType } from './value-type.ts';
 
 /** A key that a command has declared. Its methods throw the error WRONGTYPE if it holds another type than they ask for. */
@@ -11,7 +11,7 @@ export interface Key {
   /** Unix milliseconds, or null if the key does not expire. */
   readonly expireAtMs: number | null;
   /** The value, or null if the key does not exist. */
-  read(type: ValueType): Value | null;
+  read(type: ValueType): StoredValue | null;
   /** A copy of an ordinary string, or null if the key does not exist. */
   getString(): Uint8Array | null;
 }
@@ -19,9 +19,9 @@ export interface Key {
 /** A key that a command may change. The handler sees its own changes at once. */
 export interface WritableKey extends Key {
   /** The value, or null if the key does not exist. The key counts as changed only after a change of the value. */
-  edit(type: ValueType): WritableValue | null;
+  edit(type: ValueType): WritableStoredValue | null;
   /** Gives the key a new value of `length` zero bytes; 0 by default. Keeps the expiry. The old value can no longer be used. */
-  create(type: ValueType, length?: number): WritableValue;
+  create(type: ValueType, length?: number): WritableStoredValue;
   /** Stores an ordinary string; a text as UTF-8. Keeps the expiry. */
   setString(value: Uint8Array | string): void;
   /** Sets the expiry in Unix milliseconds, or removes it with null. A missing key gets it if the handler creates the key afterwards. */

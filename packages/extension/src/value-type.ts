@@ -1,4 +1,4 @@
-import type { Value, WritableValue } from './value.ts';
+import type { StoredValue, Value, WritableStoredValue, WritableValue } from './value.ts';
 
 /**
  * A data type. Files and other nodes get the bytes of its values, so later versions of the extension have to read them.
@@ -15,7 +15,7 @@ export interface ValueType {
    * Fills the empty `value` from one that an earlier version has stored. It runs when a handler opens such a value, so handlers see only
    * the present layout. `edit` stores the result. Without this function they get the old bytes. A type with `rdb` cannot have it.
    */
-  upgrade?(old: Value, value: WritableValue, oldVersion: number): void;
+  upgrade?(old: StoredValue, value: WritableStoredValue, oldVersion: number): void;
   /**
    * Whether the handlers can work with a value. By default all bytes are valid. The server asks after each write, and when it saves or
    * loads the value. After a small edit of a large value, it gives up on a check that reads more than a few chunks.

@@ -26,3 +26,17 @@ export interface WritableValue extends Value {
   /** Cuts the value, or appends zero bytes. */
   resize(length: number): void;
 }
+
+/** Every value that the server gives out has these numbers too. Where a callback is declared with {@link Value}, it may ask for this type. */
+export interface StoredValue extends Value {
+  getBigInt64(at: number): bigint;
+  getBigUint64(at: number): bigint;
+  getFloat32(at: number): number;
+}
+
+/** The same for a value that can be changed. An integer that does not fit wraps around, as in a `DataView`. */
+export interface WritableStoredValue extends StoredValue, WritableValue {
+  setBigInt64(at: number, value: bigint): void;
+  setBigUint64(at: number, value: bigint): void;
+  setFloat32(at: number, value: number): void;
+}

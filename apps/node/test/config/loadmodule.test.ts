@@ -48,6 +48,11 @@ test.each([
   ['a.mjs', '', 'loadmodule missing.mjs', 'there is no file'],
   ['b.mjs', 'export const x = 1', 'loadmodule b.mjs', 'has no default export'],
   ['c.mjs', 'export default {', 'loadmodule c.mjs', 'SyntaxError'],
+  ['i.mjs', '\n\nexport default (1;', 'loadmodule i.mjs', 'i.mjs:3)'],
+  ['j.cjs', '\r\n\r\nconst a = (1;', 'loadmodule j.cjs', 'j.cjs:3)'],
+  ['k.mjs', '\n\nexport default typo({});', 'loadmodule k.mjs', 'k.mjs:3)'],
+  ['l.mjs', 'export default () =>\n\n null.a;', 'loadmodule l.mjs', 'l.mjs:3)'],
+  ['m.ts', 'enum A { B }', 'loadmodule m.ts', 'compile it to JavaScript'],
   ['d.mjs', 'export default await 1', 'loadmodule d.mjs', 'await at the top level'],
   [
     'e.mjs',
@@ -66,4 +71,11 @@ test.each([
   ['h.mjs', '', 'user ada +@bloom\nslotmesh-bloom no', 'Unknown command or category'],
 ])('%s is refused with the reason', (file, source, text, reason) => {
   expect(() => load(file, source, text)).toThrow(reason);
+});
+
+test('a TypeScript file loads where Node.js removes types, and gets advice elsewhere', () => {
+  const source = `const name: string = 'own'; export default ${extension('name')}`;
+  const loadTyped = () => load('typed.ts', source, 'loadmodule typed.ts');
+  if (process.features.typescript) expect(loadTyped().extensions.added).toHaveLength(1);
+  else expect(loadTyped).toThrow('use Node.js 22.22 or later, or compile it');
 });

@@ -5,9 +5,11 @@ export type {
   LongString,
   RdbFormat,
   RdbPart,
+  StoredValue,
   Value,
   ValueType,
   WritableKey,
+  WritableStoredValue,
   WritableValue,
 } from '@slotmesh/extension';
 export {

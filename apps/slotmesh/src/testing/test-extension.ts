@@ -31,6 +31,8 @@ export interface ExtensionTest extends Pick<ClusterOptions, 'config' | 'durable'
 }
 
 const CONFIG = { appendonly: true, appendfsync: 'always', 'enable-debug-command': 'yes' };
+/** Enough for a manual failover, and for a restarted node to get the links of the bus that the next one needs. */
+const SETTLE_MS = 2000;
 /** Errors that are no decision of the extension. */
 const FAILURE =
   /^(ERR (the extension|the replica \S+ has not|the value has not|unknown command)|CLUSTERDOWN|TRYAGAIN|LOADING)/;
@@ -141,9 +143,14 @@ async function upgrade(
     const name = `the upgrade of a ${node.role}`;
     await step(`after ${name}`, async () => {
       const before = await repliesTo(cluster, reads);
-      await node.replicas[0]?.failover();
+      const isPrimary = node.role === 'primary';
+      // A server that ends closes the connection without a reply.
+      const stopped = node.call('SHUTDOWN', ...(isPrimary ? ['FAILOVER'] : [])).catch(() => null);
+      await cluster.advance(SETTLE_MS);
+      await stopped;
       node.install([extension]);
       await node.restart();
+      await cluster.advance(SETTLE_MS);
       await cluster.healed();
       compare(before, await repliesTo(cluster, reads), 'the cluster');
     });

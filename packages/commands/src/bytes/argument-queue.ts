@@ -11,8 +11,8 @@ const CHUNK_BYTES_MAX = 1024 * 1024;
 const LENGTH_BYTES_MAX = 5;
 const HEADER_BYTES_MAX = 21;
 const FIRST_ARGUMENTS = 16;
-/** A larger chunk is freed when its queue is emptied. */
-const KEPT_CHUNK_BYTES = 64 * 1024;
+/** A larger queue frees its memory when it is emptied. */
+const KEPT_BYTES = 64 * 1024;
 const MORE = 0x80;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
@@ -69,10 +69,12 @@ export class ArgumentQueue {
     return reader.open(this.#first);
   }
 
-  /** Keeps the last chunk for the next records, so the bytes of earlier ones change. */
+  /** Keeps memory for the next records, so the bytes of earlier ones change. */
   clear(): void {
     const last = this.#last;
-    const kept = last !== null && last.bytes.length <= KEPT_CHUNK_BYTES ? last : null;
+    let kept: Chunk | null = null;
+    if (this.heldBytes <= KEPT_BYTES)
+      kept = last === this.#first ? last : new Chunk(this.heldBytes);
     if (kept !== null) kept.used = 0;
     this.#first = kept;
     this.#last = kept;

@@ -2,7 +2,7 @@
 
 import { writeBytes } from '@slotmesh/arena';
 import type { Collections, ValueCell } from '@slotmesh/collections';
-import type { WritableValue } from '@slotmesh/extension';
+import type { WritableStoredValue } from '@slotmesh/extension';
 import { VALUE_BYTES_MAX } from '@slotmesh/keyspace';
 
 /** Observes the changes of a value. Each replaces the bytes from `start` to `end` by `length` others. */
@@ -39,7 +39,7 @@ const WRITTEN = new DataView(WRITTEN_BYTES.buffer);
 export const CHUNK_BYTES: number = 16 * 1024;
 const SPLICED_BYTES: Uint8Array = new Uint8Array(CHUNK_BYTES);
 
-export class BlobValue implements WritableValue {
+export class BlobValue implements WritableStoredValue {
   readonly cell: ValueCell;
   /** Null: the value cannot be changed. */
   owner: ValueOwner | null;

@@ -47,7 +47,7 @@ function namesOf({ name, commands, types = [] }: Extension): string[] {
 
 function checkExtension({ apiVersion, version = 1, category, commands, types = [] }: Extension) {
   demand(
-    apiVersion === 1 || apiVersion === 2,
+    [1, 2].includes(apiVersion),
     `its apiVersion is ${apiVersion}, and this server knows 1 and 2`,
   );
   demand(Number.isSafeInteger(version), 'its version must be a whole number');

@@ -1,29 +1,22 @@
 import { arg, CommandError, defineCommand, defineExtension, reply } from '@slotmesh/extension';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { bulk, payloadOf, startWith } from '../../test/support/extension-node.ts';
 import { LENIENT_NOTES, NOTE, NOTES } from '../../test/support/notes-extension.ts';
 import { TestNode } from '../../test/support/test-node.ts';
-import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
+import { latin1Bytes } from '../bytes/bytes.ts';
 import { DatasetCheck } from '../dataset/check.ts';
 import { DatasetLoader } from '../dataset/loader.ts';
 import { DatasetWriter } from '../dataset/writer.ts';
 import { commandsWith } from '../extended-commands.ts';
 import { DATA_TYPES } from '../types/index.ts';
 
-const bulk = (text) => `$${text.length}\r\n${text}\r\n`;
-const payloadOf = (text) => latin1Bytes(text.slice(text.indexOf('\n') + 1, -2));
 const TWO_KEYS = { a: arg.writableKey(), b: arg.key() };
 
 /** A node with the notes and the command `try`, and what its replicas would get. */
 function start(run = (_args, _call) => null, args = TWO_KEYS, more = {}) {
   const own = defineExtension({ name: 'own', commands: [{ name: 'try', args, run, ...more }] });
-  const commands = commandsWith([NOTES, own]);
-  const fed = [];
-  const command = (_database, words) =>
-    fed.push(Array.from({ length: words.count }, (_, i) => latin1Of(words, i)));
-  const replication = { role: 'primary', offset: 0, feed: { isActive: true, command } };
-  const node = new TestNode({ commands, replication });
-  return { node, client: node.connect(), fed, commands };
+  return startWith(NOTES, own);
 }
 
 describe('values', () => {
@@ -109,6 +102,56 @@ describe('values', () => {
     expect(Number(client.run('MEMORY', 'USAGE', 'a').slice(1))).toBeLessThan(25_000);
   });
 
+  test('hold integers of 64 bits and floats of 32', () => {
+    const { client } = start(({ a }) => {
+      const value = a.create(NOTE, 20);
+      value.setBigInt64(0, -(2n ** 63n) + 1n);
+      value.setBigUint64(8, 2n ** 63n + 5n);
+      value.setFloat32(16, 0.1);
+      return [
+        value.getBigInt64(0),
+        value.getBigUint64(8),
+        value.getFloat32(16),
+        value.getUint8(8),
+      ].join();
+    });
+    expect(client.run('TRY', 'a', 'b')).toBe(
+      bulk(`${-(2n ** 63n) + 1n},${2n ** 63n + 5n},${Math.fround(0.1)},5`),
+    );
+  });
+
+  test.each([8, 16_370, 40_000])(
+    'of %i bytes can be spliced with a view of themselves',
+    (length) => {
+      const text = Array.from({ length }, (_, i) => 'abcdefghijk'[i % 11]).join('');
+      for (const [at, end, from] of [
+        [0, 0, 1],
+        [1, 8, 0],
+        [0, length, 1],
+      ]) {
+        const { client } = start(({ a }) => {
+          const value = a.edit(NOTE);
+          value.splice(at, end, value.chunkAt(from).subarray(0, 7));
+          return value.slice();
+        });
+        client.run('NOTE.EDIT', 'a', '0', '0', text);
+        expect(client.run('TRY', 'a', 'b')).toBe(
+          bulk(text.slice(0, at) + text.slice(from, from + 7) + text.slice(end)),
+        );
+      }
+    },
+  );
+
+  test.each([
+    [(key) => key.create(NOTE), ':5000000000000', 4],
+    [(key) => key.setString('x'), ':5000000000000', 4],
+    [() => null, ':-2', 0],
+  ])('get an expiry that was set before they exist: %#', (create, time, commandCount) => {
+    const { client, fed } = start(({ a }) => [a.expireAt(5e12), create(a)].length);
+    client.run('TRY', 'a', 'b');
+    expect([client.run('PEXPIRETIME', 'a').trim(), fed.length]).toEqual([time, commandCount]);
+  });
+
   test('are refused before they exceed a limit', () => {
     const { client } = start(({ a, n }) => a.create(NOTE, n).length, {
       a: TWO_KEYS.a,
@@ -143,6 +186,12 @@ describe('a handler that fails changes nothing', () => {
     ],
     ['returns an error', () => new CommandError('NOPE é\r\n+OK'), '-NOPE Ã©  +OK\r\n'],
     ['returns no reply', () => [1, undefined], 'Undefined'],
+    ['returns an instance of a class', () => new (class Point {})(), 'Point'],
+    [
+      'leaves an invalid value',
+      ({ a }) => (a.delete() && a.create(NOTE, 1).setUint8(0, 0xff)) ?? 1,
+      'isValid of the type test-note',
+    ],
     ['is async', async ({ a }) => (await a).delete(), 'Promise'],
     ['miscounts an array', () => reply.array(2, [1]), '2 items'],
     ['deletes a key that it only reads', ({ b }) => b.delete(), 'writableKey'],
@@ -191,6 +240,14 @@ describe('replicas get', () => {
     expect(client.run(...fed[1])).toMatch(/^-ERR only nodes/);
   });
 
+  test('only the changed bytes of a deterministic command that reads the time last', () => {
+    const run = ({ a }, call) => a.edit(NOTE).setUint8(3, 65) ?? call.nowMs;
+    const { client, fed } = start(run, TWO_KEYS, { isDeterministic: true });
+    client.run('NOTE.EDIT', 'a', '0', '0', 'x'.repeat(1000));
+    client.run('TRY', 'a', 'b');
+    expect(fed[1].slice(5)).toEqual(['3', '4', 'A']);
+  });
+
   test.each([
     ['a deterministic command', ({ a }) => a.create(NOTE), 'TRY'],
     [
@@ -202,6 +259,11 @@ describe('replicas get', () => {
       'plain commands for strings',
       ({ a }) => [a.setString('é'), a.expireAt(5e12)],
       'MULTI SET PEXPIREAT EXEC',
+    ],
+    [
+      'the time of an expiry behind the command',
+      ({ a }) => [a.create(NOTE), a.expireAt(Date.now() + 5e12)],
+      'MULTI TRY PEXPIREAT EXEC',
     ],
     ['nothing without a change', ({ a }) => [a.create(NOTE), a.delete()], ''],
   ])('%s', (_, run, names) => {
@@ -250,6 +312,14 @@ test('replies follow the protocol', () => {
   expect(client.run('TRY')).toBe(`*2\r\n+A\r\n*4\r\n:1\r\n${bulk('1')}$-1\r\n:${2n ** 62n}\r\n`);
   expect(client.run('HELLO', '3')).toContain(bulk('name') + bulk('notes'));
   expect(client.run('TRY')).toBe(`%1\r\n+A\r\n*4\r\n#t\r\n,1\r\n_\r\n:${2n ** 62n}\r\n`);
+});
+
+test('a plain object is a map, also with a member named kind', () => {
+  const { client } = start(() => ({ kind: 'status', gone: undefined, n: { a: 1 } }), {});
+  client.run('HELLO', '3');
+  expect(client.run('TRY')).toBe(
+    `%2\r\n${bulk('kind')}${bulk('status')}${bulk('n')}%1\r\n${bulk('a')}:1\r\n`,
+  );
 });
 
 test('ACL rules, scripts, WATCH, tracking and notifications see the commands', () => {

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { tally } from '../../../commands/test/support/tally-extension.ts';
 import { ADVICE } from '../../src/operator/health/advice.ts';
 import { checkHealth, type FindingCode } from '../../src/operator/index.ts';
 import { joined } from '../automation/joined.ts';
@@ -373,6 +374,21 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       restartWith('no');
       yield site;
       restartWith('yes');
+    },
+  },
+  versionsDiffer: {
+    code: 'EXTENSIONS_DIFFER',
+    *scene() {
+      const site = Site.formed(1, 1);
+      const restartWith = (node: number, version: number) => {
+        site.kill(node);
+        site.servers.nodes[node].extensions = [tally(version)];
+        site.start(node);
+      };
+      restartWith(0, 2);
+      restartWith(1, 1);
+      yield site;
+      restartWith(1, 2);
     },
   },
   saveFailing: {
