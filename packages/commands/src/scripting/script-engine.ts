@@ -31,8 +31,6 @@ import { keysOf } from './value-replies.ts';
 export const LoadTime = { clientMs: 500, trustedMs: 30_000 } as const;
 /** If a library takes more while it loads, much of that may be garbage. So what it keeps is measured. */
 const ESTIMATED_BYTES_MAX = 4 * 1024 * 1024;
-/** Compiled code up to this size may outlive its library. */
-const KEPT_BYTES_MAX = 1024 * 1024;
 
 export class ScriptEngine {
   readonly scripts: EvalScripts;
@@ -42,11 +40,7 @@ export class ScriptEngine {
   readonly #server: ServerState;
   readonly #registered = new RegisteredFunctions();
   readonly #memory: ScriptMemory;
-  /** The code that each state has compiled last. Every instance of an application loads the same library when it starts. */
-  readonly #latest = new Map<Lua, { code: string; main: LuaFunction; bytes: number }>();
-  /** What the compiler would have taken for the library that is loading. */
-  #reusedBytes = 0;
-  /** What it has taken only while it ran. */
+  /** What the compiler has taken only while it ran. */
   #garbageBytes = 0;
   #loadEndUs = 0;
 
@@ -95,7 +89,6 @@ export class ScriptEngine {
     this.#registered.take();
     const liveBefore = estimatedBytes > ESTIMATED_BYTES_MAX ? memory.liveBytes() : null;
     const takenBetween = memoryTaken();
-    this.#reusedBytes = 0;
     this.#garbageBytes = 0;
     const refusal = this.#load(this.functions.lua, body, limitMs);
     if (refusal !== null) return refusal;
@@ -105,7 +98,7 @@ export class ScriptEngine {
       liveBefore === null
         ? memoryTaken() - takenBetween - this.#garbageBytes
         : Math.max(0, memory.liveBytes() - liveBefore);
-    return { name, code, functions, heldBytes: code.length + bytes + this.#reusedBytes };
+    return { name, code, functions, heldBytes: code.length + bytes };
   }
 
   /** Runs the code of a library, which registers its functions. Returns what is wrong with it. */
@@ -139,20 +132,11 @@ export class ScriptEngine {
   }
 
   #compile(lua: Lua, code: string): LuaFunction {
-    const latest = this.#latest.get(lua);
-    if (latest?.code === code) {
-      this.#reusedBytes += latest.bytes;
-      return latest.main;
-    }
-    const takenBefore = memoryTaken();
     const onGarbage = (bytes: number): void => {
       this.#garbageBytes = bytes;
     };
     const options = { isPausable: lua !== this.#check, isLibrary: true, onGarbage };
-    const main = lua.compile(code, '@user_function', options);
-    const bytes = memoryTaken() - takenBefore - this.#garbageBytes;
-    if (bytes <= KEPT_BYTES_MAX) this.#latest.set(lua, { code, main, bytes });
-    return main;
+    return lua.compile(code, '@user_function', options);
   }
 
   #checkLoadTime(): void {

@@ -5,6 +5,7 @@ import type { Session } from './session.ts';
 /** The clients that are connected. */
 export class ClientRegistry {
   readonly #sessions = new Map<number, Session>();
+  readonly #replicas = new Set<Session>();
 
   get size(): number {
     return this.#sessions.size;
@@ -16,6 +17,18 @@ export class ClientRegistry {
 
   remove(session: Session): void {
     this.#sessions.delete(session.id);
+    this.#replicas.delete(session);
+  }
+
+  /** @internal */
+  get replicaCount(): number {
+    return this.#replicas.size;
+  }
+
+  /** To be called after `isReplica` of a session may have changed. @internal */
+  noteRole(session: Session): void {
+    if (session.isReplica && this.#sessions.has(session.id)) this.#replicas.add(session);
+    else this.#replicas.delete(session);
   }
 
   get(id: number): Session | undefined {

@@ -102,15 +102,13 @@ export function configSetCommand(
   // Directives hold text. Decoding would change other bytes, and a changed password locks its clients out.
   const binary = pairs.find((_, i) => !isText(args, 3 + 2 * i));
   const { config } = context.server.ports;
-  // Tools that manage a configuration set the same values again and again.
-  const isKnown = pairs.every(([name, value]) => config.value?.(name.toLowerCase()) === value);
   const outcome =
     binary === undefined
       ? config.set(pairs, context.session.isLocal)
       : ({ kind: 'failed', name: binary[0], reason: 'the value is not UTF-8 text' } as const);
   switch (outcome.kind) {
     case 'ok':
-      if (!isKnown) context.server.readSettings();
+      context.server.readSettings();
       if (pairs.some(([name]) => /^requirepass$/i.test(name))) awaitDefinitions(context, 'users');
       reply.simple('OK');
       return;

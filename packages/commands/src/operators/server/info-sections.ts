@@ -30,7 +30,7 @@ export class InfoSource {
 
   /** Looks at every client, but only once for all sections. */
   measureMemory(): MemoryReport {
-    this.#memory ??= this.server.memory.measure();
+    this.#memory ??= this.server.memory.measureQuickly();
     return this.#memory;
   }
 }
@@ -87,23 +87,17 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
 
 export function clientsSection(source: InfoSource): InfoFields {
   const { server, facts, nowMs } = source;
-  let pubsub = 0;
-  let replicas = 0;
-  for (const session of server.clients) {
-    if (session.isReplica) replicas++;
-    if (session.subscriptionCount > 0) pubsub++;
-  }
   const { memory } = server;
   source.measureMemory();
   return [
-    ['connected_clients', server.clients.size - replicas],
+    ['connected_clients', server.clients.size - server.clients.replicaCount],
     ['cluster_connections', facts.clusterConnections],
     ['maxclients', facts.clientsMax],
     ['client_recent_max_input_buffer', memory.inputRecentMax],
     ['client_recent_max_output_buffer', memory.outputRecentMax],
     ['blocked_clients', server.waiting.size],
     ['tracking_clients', server.tracking.clientCount],
-    ['pubsub_clients', pubsub],
+    ['pubsub_clients', server.pubsub.clientCount],
     ['watching_clients', server.watchedKeys.size],
     ['clients_in_timeout_table', server.waiting.timedCount],
     ['total_watched_keys', server.watchedKeys.keyCount],

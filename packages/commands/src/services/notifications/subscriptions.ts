@@ -19,6 +19,8 @@ const WORDS = {
 
 /** Channels, patterns and shard channels, with their subscribers. */
 export class PubSub {
+  /** Clients with a subscription. @internal */
+  clientCount = 0;
   /** All tags are 0. Only this class changes the tables. */
   readonly tables: Readonly<Record<SubscriptionKind, ClientsByName>>;
   readonly #pushes: Pushes;
@@ -69,7 +71,7 @@ export class PubSub {
     start: number,
     end: number,
   ): void {
-    if (this.tables[kind].add(session, 0, bytes, start, end)) session.subscriptionCount++;
+    if (this.tables[kind].add(session, 0, bytes, start, end)) this.#count(session, 1);
     this.#confirm(session, kind, WORDS[kind].begins, bytes, start, end);
   }
 
@@ -117,7 +119,7 @@ export class PubSub {
     if (session.subscriptionCount === 0) return;
     if (session.names.patterns.count > 0) this.#matcher.forgetAll();
     for (const table of Object.values(this.tables)) table.forget(session);
-    session.subscriptionCount = 0;
+    this.#count(session, -session.subscriptionCount);
   }
 
   /** The node no longer serves these slots: subscribers of their shard channels are notified and unsubscribed. */
@@ -152,7 +154,13 @@ export class PubSub {
     const table = this.tables[kind];
     if (kind === 'patterns') this.#matcher.forget(table.nameOf(pair));
     table.remove(session, pair);
-    session.subscriptionCount--;
+    this.#count(session, -1);
+  }
+
+  #count(session: Session, change: number): void {
+    if (session.subscriptionCount > 0) this.clientCount--;
+    session.subscriptionCount += change;
+    if (session.subscriptionCount > 0) this.clientCount++;
   }
 
   /** The count covers sharded subscriptions alone, or channels and patterns together. */

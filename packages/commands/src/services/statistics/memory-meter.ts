@@ -15,6 +15,8 @@ import type { Session } from '../../sessions/session.ts';
 const PERIOD_MS = 1000;
 /** `client_recent_max_*` tell of so many periods. */
 const RECENT_PERIODS = 8;
+/** To visit this many clients costs less than the rest of INFO. */
+const VISITED_CLIENTS_MAX = 128;
 
 /** Sizes in bytes. */
 export interface MemoryReport {
@@ -49,6 +51,8 @@ export class MemoryMeter {
   readonly #keyspace: Keyspace;
   readonly #startupBytes: number;
   #peakBytes = 0;
+  #clientBytes = 0;
+  #replicaBytes = 0;
   #measuredAtMs = 0;
   readonly #recent: { input: number; output: number }[] = [];
   /** Since when more is used than `maxmemory` allows; 0 = it is not so. */
@@ -79,9 +83,6 @@ export class MemoryMeter {
 
   /** Adds everything up, and tells the keyspace how much its limit has to leave for others. */
   measure(): MemoryReport {
-    const keyspace = this.#keyspace;
-    const { backlog, storedBytes = 0 } = this.#ports.replication?.facts() ?? NO_REPLICATION_FACTS;
-    const streamBytes = backlog.lengthBytes - storedBytes;
     let clients = 0;
     let replicas = 0;
     let input = 0;
@@ -97,6 +98,22 @@ export class MemoryMeter {
       output = Math.max(output, memory.replyBufferBytes + memory.outputBytes);
     }
     this.#noteBuffers(input, output);
+    this.#clientBytes = clients;
+    this.#replicaBytes = replicas;
+    return this.#report();
+  }
+
+  /** The same in bounded time, because client libraries send INFO on each connection. The buffers of many clients are up to a period old. */
+  measureQuickly(): MemoryReport {
+    return this.#clients.size <= VISITED_CLIENTS_MAX ? this.measure() : this.#report();
+  }
+
+  #report(): MemoryReport {
+    const keyspace = this.#keyspace;
+    const { backlog, storedBytes = 0 } = this.#ports.replication?.facts() ?? NO_REPLICATION_FACTS;
+    const streamBytes = backlog.lengthBytes - storedBytes;
+    const clients = this.#clientBytes;
+    const replicas = this.#replicaBytes;
     const clusterLinks = this.#ports.cluster?.linkBytes ?? 0;
     const fileBuffers = this.#ports.appendOnly?.facts().bufferBytes ?? 0;
     const { snapshotMemory, usedBytes, countedBytes = usedBytes } = keyspace;
@@ -134,6 +151,7 @@ export class MemoryMeter {
   /** The client is gone. Keys must not be evicted for its buffers until the next measurement. */
   forget(session: Session): void {
     this.#keyspace.otherBytes -= session.measuredBytes;
+    this.#clientBytes -= session.measuredBytes;
     session.measuredBytes = 0;
   }
 
