@@ -105,3 +105,27 @@ it('a replica syncs its file before it replaces a primary that has stepped down'
   cluster.agree(5000);
   expect(cluster.call(REPLICA, 'INCR', 'b')).toBe(3);
 });
+
+it.each([
+  ['everysec', true],
+  ['always', false],
+])('under %s a replica writes its file in batches: %s', (appendfsync, isBatched) => {
+  const { cluster } = started({ appendfsync });
+  let writeCount = 0;
+  cluster.nodes[REPLICA].disk.intercept = ({ step }, proceed) => {
+    if (step === 'write') writeCount++;
+    proceed();
+  };
+  for (let i = 0; i < 100; i++) {
+    cluster.call(PRIMARY, 'INCR', 'b');
+    cluster.advance(2);
+  }
+  expect(writeCount < 20).toBe(isBatched);
+  cluster.advance(200);
+  for (const node of [PRIMARY, REPLICA]) cluster.nodes[node].kill();
+  cluster.nodes[REPLICA].start();
+  cluster.advance(500);
+  cluster.call(REPLICA, 'CLUSTER', 'FAILOVER', 'TAKEOVER');
+  cluster.advance(5000);
+  expect(cluster.call(REPLICA, 'INCR', 'b')).toBe(102);
+});

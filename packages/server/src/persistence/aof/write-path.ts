@@ -5,6 +5,7 @@
 //   no         when it is written.
 //
 // Only the clients that wait for a reply notice a slow disk. If too many bytes wait, writes are paused.
+// No reply waits for the writes of a replica, so it collects them until the next beat. That saves a seal and a thread's wake-up for each.
 
 import type { AofHistory } from '@slotmesh/aof';
 import type { ReplicationFeed, Session } from '@slotmesh/commands';
@@ -32,6 +33,8 @@ export const UNSYNCED_BYTES_MAX: number = 64 * 1024 * 1024;
 const SYNC_SHARE = 1 / 64;
 const SYNC_BYTES_MIN: number = 4 * 1024 * 1024;
 const SYNC_BYTES_MAX: number = 16 * 1024 * 1024;
+/** A replica writes before the next beat if it has collected this much. */
+const BATCH_BYTES: number = 64 * 1024;
 
 export interface WritePathParts {
   readonly time: HostTime;
@@ -75,6 +78,8 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
   /** Replies wait for the file. False from CONFIG SET until the first base is complete. */
   #isPromised = false;
   #released = 0;
+  /** The last position for which a client of a replica has waited. */
+  #heldPosition = 0;
   /** Files that get no more commands and are not closed yet, the oldest first. */
   readonly #retired: Appender[] = [];
   readonly #waits = new PositionWaits();
@@ -148,11 +153,16 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
 
   settle(): void {
     this.isPending = false;
-    this.appender?.flush();
+    if (!this.#collects) this.appender?.flush();
     this.#parts.heartbeat.noteEvent();
     if (this.#isPaused || this.unsyncedBytes <= UNSYNCED_BYTES_MAX) return;
     if (this.#parts.isReplica()) this.#parts.overflowed();
     else this.#pause(true);
+  }
+
+  get #collects(): boolean {
+    if (!this.#parts.isReplica() || this.#heldPosition > this.#released) return false;
+    return this.syncIntervalMs > 0 && (this.appender?.unwrittenBytes ?? 0) < BATCH_BYTES;
   }
 
   /** To be called at each beat, and after a change of the policy. */
@@ -185,10 +195,13 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
     if (awaitsSync && this.#isPromised && position > this.syncedPosition) {
       this.#syncWaits.hold(replies, position, true);
       this.#urgentPosition = Math.max(this.#urgentPosition, position);
-      this.isPending = true;
-      this.#parts.turn.schedule();
-    } else if (this.isAwaited(session)) this.#waits.hold(replies, position, true);
-    else return 0;
+    } else if (this.isAwaited(session)) {
+      this.#waits.hold(replies, position, true);
+      if (!this.#parts.isReplica()) return 1;
+      this.#heldPosition = Math.max(this.#heldPosition, position);
+    } else return 0;
+    this.isPending = true;
+    this.#parts.turn.schedule();
     return 1;
   }
 
