@@ -25,6 +25,7 @@ import { countsForLease } from './lease/lease-answers.ts';
 import { claimLink, comesFromNode, noteSupport } from './links/link-proof.ts';
 import { sendPing } from './links/ping.ts';
 import { askIfBack, noteQuestion } from './links/turns.ts';
+import { noteLateness } from './links/warnings.ts';
 import { onOwnIdAnswer, onOwnIdPing } from './membership/duplicate-id.ts';
 import { acceptMeet, completeHandshake } from './membership/handshake.ts';
 import { copyFlags, isStaleConfig, updateRole } from './membership/role.ts';
@@ -345,6 +346,7 @@ function receivePong(
       loseAddress(context, node);
       return;
     }
+    noteLateness(context, link, speaker);
     noteAnswer(context, link, speaker, message.header);
     notePause(context, link, speaker, message.header);
     noteSupport(context, speaker, message.header, isNew);

@@ -2,9 +2,12 @@
 // begin seconds later at most of them. So the first member that misses an answer warns all others, and they send their PINGs at once.
 //
 // A warning accuses no node. Each member still waits for a whole node timeout after its own PING.
+//
+// On overloaded machines all answers are late, and warnings would add to the load without end. So a node that gets late answers of two
+// members neither sends nor follows warnings for a node timeout.
 
 import type { GossipEntry } from '@slotmesh/cluster-bus';
-import type { NodeIndex } from '@slotmesh/topology';
+import type { LinkId, NodeIndex } from '@slotmesh/topology';
 import { extensionsFor } from '../messages/extensions.ts';
 import { buildHeader } from '../messages/header.ts';
 import { addressEntry } from '../messages/sightings.ts';
@@ -24,10 +27,26 @@ export function needsWarning(context: GossipContext, node: NodeIndex): boolean {
   const sentMs = topology.pingSentMs(node);
   if (!options.shortMessages || sentMs === 0 || warned.get(node) === sentMs) return false;
   const silentMs = nowMs - Math.max(sentMs, topology.dataReceivedMs(node));
-  if (silentMs < Math.max(options.nodeTimeoutMs / LATE_DIVISOR, LATE_MS_MIN)) return false;
+  if (silentMs < lateMs(context) || nowMs < context.lateness.quietUntilMs) return false;
   return (
     !topology.isPfail(node) && !topology.isFail(node) && links.isUp(topology.outboundLink(node))
   );
+}
+
+function lateMs({ options }: GossipContext): number {
+  return Math.max(options.nodeTimeoutMs / LATE_DIVISOR, LATE_MS_MIN);
+}
+
+/** To be called with each answer, before its PING is cleared. The time without a link does not count, so a restart is no lateness. */
+export function noteLateness(context: GossipContext, link: LinkId, node: NodeIndex): void {
+  const { topology, links, lateness, options, nowMs } = context;
+  const sentMs = topology.pingSentMs(node);
+  if (sentMs === 0 || nowMs - Math.max(sentMs, links.createdMs(link)) < lateMs(context)) return;
+  if (node !== lateness.node && nowMs - lateness.atMs < options.nodeTimeoutMs) {
+    lateness.quietUntilMs = nowMs + options.nodeTimeoutMs;
+  }
+  lateness.node = node;
+  lateness.atMs = nowMs;
 }
 
 /** Warns all members with short messages. */
@@ -56,6 +75,7 @@ export function isWarning(context: GossipContext, sender: NodeIndex, entry: Goss
 export function onWarning(context: GossipContext, node: NodeIndex): void {
   const { topology } = context;
   if (node === topology.self || !context.isMember(node)) return;
+  if (context.nowMs < context.lateness.quietUntilMs) return;
   if (topology.pingSentMs(node) === 0) sendPing(context, topology.outboundLink(node), 'ping');
   context.warned.set(node, topology.pingSentMs(node));
 }

@@ -214,6 +214,12 @@ export class GossipContext {
   readonly reported: Set<NodeIndex> = new Set();
   /** The time of the last PING to a member whose lateness all members know of; see warnings.ts. */
   readonly warned: Map<NodeIndex, Millis> = new Map();
+  /** The last answer that has come late, and until when this node takes no part in warnings. */
+  readonly lateness: { node: NodeIndex; atMs: Millis; quietUntilMs: Millis } = {
+    node: NO_NODE,
+    atMs: Number.NEGATIVE_INFINITY,
+    quietUntilMs: Number.NEGATIVE_INFINITY,
+  };
   /** Members to connect to in the next tick, without the usual pause. */
   readonly reconnectNow: Set<NodeIndex> = new Set();
   /** See {@link isSaneEpoch}. */

@@ -60,6 +60,16 @@ describe('an idle cluster', () => {
     }
   });
 
+  it('sends no storm of warnings when all answers are late', () => {
+    const machines = cluster(16);
+    const usual = idleTraffic(machines, upTo(16)).messages;
+    let count = 0;
+    machines.delayMs = () => 150 + ((count++ * 37) % 150);
+    machines.time.advance(NODE_TIMEOUT_MS);
+    // Such answers are too old for turns, so each primary sends its own PINGs.
+    expect(idleTraffic(machines, upTo(16)).messages).toBeLessThan(2.5 * usual);
+  });
+
   it('does not repeat the records of durable writes', () => {
     const machines = cluster(6, 3, 'appendonly yes');
     for (const i of upTo(3)) expect(machines.call(i, 'CLUSTER DURABLE ON')).toBe('OK');

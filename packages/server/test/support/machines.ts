@@ -36,7 +36,9 @@ class Machine {
 
 export class Machines {
   readonly time = new VirtualTime();
-  readonly network = new VirtualNetwork(this.time, { fateOf: () => 1 });
+  /** Of each message, one way. */
+  delayMs = () => 1;
+  readonly network = new VirtualNetwork(this.time, { fateOf: () => this.delayMs() });
   /** Addresses by host name. A name that is missing does not resolve. */
   readonly dns = new Map<string, string>();
   /** The names that were resolved, in order. */
