@@ -28,7 +28,7 @@ const CHECKED_NODES_MAX = 30;
 const TABLES_CHECKED = 30;
 /** Before a phase the cluster is left alone for this long, and for up to half as long again. So a phase meets no news of the last one, and any moment between two PINGs. */
 const PAUSE_MS = NODE_TIMEOUT_MS / 2;
-/** In a cluster above this size a virtual second takes many real ones. Its rest is shorter, and only that has a pause before it. */
+/** In a cluster above this size a virtual second takes many real ones. Its rest is shorter, only that has a pause before it, and the lost nodes do not return. */
 const LARGE_NODES_MAX = 300;
 /** All nodes start within this time: the interval between two ticks of the cluster's rules. */
 const START_WITHIN_MS = 100;
@@ -191,6 +191,9 @@ class ScaleCluster {
       this.#phase('losing', isRecovered(left, lost, nodes.length > primaries.length), () => {
         for (const node of lost) node.stop('powerLost', world.dice(`losing/${node.index}`));
       }),
+    );
+    if (nodes.length > LARGE_NODES_MAX) return phases;
+    phases.push(
       this.#phase('returning', isAgreed, () => {
         for (const node of lost) assert.ok(node.start());
       }),

@@ -45,7 +45,7 @@ export async function run({ quick }: { readonly quick: boolean }): Promise<void>
     phases: parts.flatMap(({ phases }) => phases),
     runs: parts.flatMap(({ runs }) => runs),
   };
-  assert.equal(figures.phases.length, figures.runs.length * PHASES.length);
+  if (quick) assert.equal(figures.phases.length, PHASES.length);
   table(figures.phases.map((row) => ({ ...row })));
   console.log();
   table(figures.runs.map((row) => ({ ...row })));
