@@ -2,6 +2,7 @@ import { arg, CommandError, defineCommand, defineExtension } from 'slotmesh/exte
 
 const score = defineCommand({
   name: 'board.score',
+  runsCommands: true,
   args: {
     ranks: arg.writableKey(),
     games: arg.writableKey(),

@@ -16,6 +16,8 @@ export interface Command<Args extends NamedArguments = NamedArguments> {
    * By default they get the bytes that it has changed.
    */
   readonly isDeterministic?: boolean;
+  /** The handler uses {@link Call.execute}. A proxy has to know that, because it cannot check the rights to those commands itself. */
+  readonly runsCommands?: boolean;
   /** The command only removes data, so it also runs while memory is above `maxmemory`. */
   readonly freesMemory?: boolean;
   /** The command takes constant time: it is in the ACL category `fast`. */
@@ -38,7 +40,7 @@ export interface Call {
   /** The command comes from a primary or a file. It has been accepted before, so a limit of cost must not refuse it. */
   readonly isReplayed: boolean;
   /**
-   * Runs an ordinary command on the handler's keys, with the client's rights: `execute('HSET', key, 'name', name)`. An error reply is
+   * Runs an ordinary command on the handler's keys, with the client's rights: `execute('HSET', key, 'name', name)`. Needs `runsCommands`. An error reply is
    * thrown as a `CommandError`, and so is a string in the reply that is not UTF-8. Values that the handler has opened under these keys
    * have to be opened again.
    */

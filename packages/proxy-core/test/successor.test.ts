@@ -205,7 +205,10 @@ describe('a read that a primary had when it stopped', () => {
   const NOT_REPEATED = /^-ERR connection to the node lost.*may have stopped the node$/;
   const extension = {
     name: 'mine',
-    commands: [{ name: 'mine.read', args: { key: arg.key() }, run: () => 7 }],
+    commands: [
+      { name: 'mine.read', args: { key: arg.key() }, run: () => 7 },
+      { name: 'mine.procedure', args: { key: arg.key() }, runsCommands: true, run: () => 7 },
+    ],
   };
   const READS = {
     GET: [['GET', 'b']],
@@ -214,15 +217,24 @@ describe('a read that a primary had when it stopped', () => {
     transaction: [['MULTI'], ['GET', 'b'], ['LCS', 'b', 'b'], ['EXEC']],
     'quick transaction': [['MULTI'], ['GET', 'b'], ['EXEC']],
     JSON: [['JSON.GET', '{b}json']],
+    procedure: [['MINE.PROCEDURE', 'b']],
     extension: [['MINE.READ', 'b']],
     'extension in a transaction': [['MULTI'], ['MINE.READ', 'b'], ['EXEC']],
   };
-  const SLOW = ['LCS', 'script', 'transaction', 'JSON', 'extension', 'extension in a transaction'];
+  const SLOW = [
+    'LCS',
+    'script',
+    'transaction',
+    'JSON',
+    'procedure',
+    'extension',
+    'extension in a transaction',
+  ];
 
   it.each([
     ['hangs', null, SLOW],
     ['hangs and is killed', 1000, SLOW],
-    ['crashes', 1, ['extension', 'extension in a transaction']],
+    ['crashes', 1, ['procedure', 'extension', 'extension in a transaction']],
   ])('is not repeated if it can be the cause: the node %s', (_name, killedMs, expected) => {
     const { cluster, connect } = start({ extensions: [defineExtension(extension)] });
     cluster.nodes[0].pause();

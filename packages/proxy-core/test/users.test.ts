@@ -4,6 +4,7 @@ import { seededRandom } from '@slotmesh/machine';
 import { MemoryServers } from '@slotmesh/memory-host';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { describe, expect, it, vi } from 'vitest';
+import { BOARD } from '../../simulator/src/world/board-extension.ts';
 import { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from '../src/index.ts';
 import { VirtualClient, VirtualProxy } from './support/virtual-proxy.ts';
 
@@ -14,7 +15,7 @@ class Stage extends VirtualProxy {
   readonly admin: VirtualClient;
 
   constructor(settings: Partial<ProxyCoreSettings> = {}, replicas = 0) {
-    super({ passLogin: true, ...settings }, { replicas });
+    super({ passLogin: true, ...settings }, { replicas, extensions: [BOARD] });
     this.admin = this.logIn('default');
     expect(say(this.admin, `ACL SETUSER app ${APP}`)).toBe('OK');
   }
@@ -75,6 +76,15 @@ describe.each([
     expect(say(client, 'BF.EXISTS other x')).toBe(0);
     say(stage.admin, 'ACL SETUSER app -@read');
     expect(say(client, 'JSON.GET app:1')).toEqual(NOPERM);
+  });
+
+  it('cannot run a forbidden command through the handler of an extension', () => {
+    const stage = new Stage();
+    const line = 'BOARD.SCORE app:{a}ranks app:{a}games ada 3';
+    say(stage.admin, 'ACL SETUSER app -zincrby');
+    expect(say(enter(stage), line)).toEqual(NOPERM);
+    say(stage.admin, 'ACL SETUSER app +zincrby');
+    expect(say(stage.logIn('app'), line)).toEqual([1, 3, 0]);
   });
 
   it('gets the replies of one plain server with the same rules, and leaves the same data', () => {

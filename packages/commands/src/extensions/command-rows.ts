@@ -18,7 +18,8 @@ export function rowsOf(extension: Extension): CommandFacts[] {
     else containers.set(first, [...(containers.get(first) ?? []), row]);
   }
   for (const [name, subcommands] of containers) {
-    rows.push({ name, arity: -2, flags: 'module', ...shared, categories, subcommands });
+    const flags = subcommands.every((one) => one.flags?.includes('module')) ? 'module' : '';
+    rows.push({ name, arity: -2, flags, ...shared, categories, subcommands });
   }
   return rows;
 }
@@ -49,7 +50,8 @@ function factsOf(command: Command, firstArgument: number) {
   const flags = [
     isWrite ? 'write' : keys.length > 0 && 'readonly',
     isWrite && !command.freesMemory && 'denyoom',
-    'module',
+    // A proxy takes this flag as the promise that the row shows all rights that the command needs.
+    !command.runsCommands && 'module',
     command.isFast && 'fast',
   ];
   return {
@@ -57,6 +59,7 @@ function factsOf(command: Command, firstArgument: number) {
     flags: flags.filter(Boolean).join(' '),
     keys,
     arguments: describeAll(command.args, { count: 0 }),
+    ...(command.runsCommands && { tips: 'runs_commands' }),
     ...(command.summary === undefined ? {} : { summary: command.summary }),
   };
 }

@@ -7,8 +7,10 @@ import { InnerCommands } from './inner-commands.ts';
 /** The public members are getters, so a handler can destructure them and pays only for those. */
 export class HandlerCall implements Call {
   readonly #cursor: ArgumentCursor;
+  readonly #runsCommands: boolean;
 
-  constructor(cursor: ArgumentCursor) {
+  constructor(cursor: ArgumentCursor, runsCommands: boolean) {
+    this.#runsCommands = runsCommands;
     this.#cursor = cursor;
   }
 
@@ -43,6 +45,8 @@ export class HandlerCall implements Call {
   }
 
   #executor(isBinary: boolean): (...words: unknown[]) => unknown {
+    if (!this.#runsCommands)
+      throw new TypeError('to use execute, give the command runsCommands: true');
     const cursor = this.#cursor;
     const commands = InnerCommands.of(cursor.scope.context);
     return (...words) => commands.run(cursor, words, isBinary);

@@ -314,6 +314,11 @@ test('replies follow the protocol', () => {
   expect(client.run('TRY')).toBe(`%1\r\n+A\r\n*4\r\n#t\r\n,1\r\n_\r\n:${2n ** 62n}\r\n`);
 });
 
+test('execute needs its declaration', () => {
+  const { client } = start(({ a }, { execute }) => execute('GET', a));
+  expect(client.run('TRY', 'a', 'b')).toContain('runsCommands: true');
+});
+
 test('a plain object is a map, also with a member named kind', () => {
   const { client } = start(() => ({ kind: 'status', gone: undefined, n: { a: 1 } }), {});
   client.run('HELLO', '3');

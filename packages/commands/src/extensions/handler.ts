@@ -19,7 +19,7 @@ import { restoreElements } from './saved-elements.ts';
 
 export function handlerOf(command: Command, extension: string): CommandHandler {
   const words = command.name.toLowerCase().split(' ');
-  const { isDeterministic = false, event = words.join('.') } = command;
+  const { isDeterministic = false, runsCommands = false, event = words.join('.') } = command;
   const parse = parserOf(command.args);
   return (context, args, reply) => {
     const scope = new CallScope(context, args, isDeterministic, event);
@@ -27,7 +27,7 @@ export function handlerOf(command: Command, extension: string): CommandHandler {
     const { keys } = cursor;
     const replyStart = reply.length;
     try {
-      const result = command.run(parse(cursor), new HandlerCall(cursor));
+      const result = command.run(parse(cursor), new HandlerCall(cursor, runsCommands));
       if (isCommandError(result)) throw result;
       writeReply(reply, result);
       if (scope.fatalError !== null) throw scope.fatalError;

@@ -8,7 +8,7 @@ import { DatasetWriter } from '../dataset/writer.ts';
 
 const KEYS = { a: arg.writableKey(), b: arg.key() };
 const extensionOf = (run, args) =>
-  defineExtension({ name: 'own', commands: [{ name: 'try', args, run }] });
+  defineExtension({ name: 'own', commands: [{ name: 'try', args, run, runsCommands: true }] });
 
 function start(run, args = KEYS) {
   const started = startWith(NOTES, extensionOf(run, args));

@@ -17,6 +17,8 @@ const BUILT_IN_MODULES = /^(json|bf)\./;
 
 /** What the command can do to a node, if it is a read. */
 export function hazardOf({ flags, facts, fullName }: Command): Hazard {
+  // The command of an extension that runs others lacks the flag `module`.
+  if (facts.tips?.includes('runs_commands')) return 'crash';
   if (facts.flags?.includes('module')) return BUILT_IN_MODULES.test(fullName) ? 'stall' : 'crash';
   return flags & CommandFlag.readonly && !(flags & CommandFlag.fast) ? 'stall' : 'none';
 }

@@ -13,6 +13,7 @@ const SCORE_MAX = 20;
 
 const score = defineCommand({
   name: 'board.score',
+  runsCommands: true,
   args: {
     ranks: arg.writableKey(),
     games: arg.writableKey(),
@@ -29,6 +30,7 @@ const score = defineCommand({
 
 const close = defineCommand({
   name: 'board.close',
+  runsCommands: true,
   args: { ranks: arg.writableKey(), games: arg.writableKey() },
   run({ ranks, games }, { execute }) {
     games.delete();
@@ -38,6 +40,7 @@ const close = defineCommand({
 
 const top = defineCommand({
   name: 'board.top',
+  runsCommands: true,
   args: { ranks: arg.key() },
   run: ({ ranks }, { executeBinary }) => executeBinary('ZREVRANGE', ranks, 0, 2, 'WITHSCORES'),
 });
