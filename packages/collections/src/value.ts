@@ -24,8 +24,7 @@ export type Form = (typeof Form)[keyof typeof Form];
  * A list has it whenever it is called a quicklist.
  */
 export const LARGE_ENCODING = 0x80;
-/** The other bits of the first byte belong to the type. */
-export const FORM_MASK = 0x03;
+const FORM_MASK = 0x7f;
 
 const TREE_COUNT_AT = 1;
 const MEMORY_AT = 2;

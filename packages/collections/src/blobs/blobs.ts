@@ -2,6 +2,8 @@
 //
 // A short blob is stored behind its form. A longer one is a tree whose leaves are chunks and whose elements are bytes. So a change moves
 // at most one chunk, and COPY and snapshots share the others. The block of a chunk is only as large as its bytes need.
+//
+// The upper six bits of one byte are flags for the owner: of the first byte of a short blob, and of the last byte of a tree's cell.
 
 import { clearBytes, copyBytes, writeBytes } from '@slotmesh/arena';
 import { BlockType, HEADER_WORDS } from '../block-layout.ts';
@@ -11,7 +13,6 @@ import { Tree } from '../tree/tree.ts';
 import {
   beginTreeChange,
   endTreeChange,
-  FORM_MASK,
   Form,
   formOf,
   openTree,
@@ -154,10 +155,10 @@ export class Blobs {
     const bytes = copyBytes(cell.bytes, cell.start + 1, cell.end);
     const leaf = this.#allocate(bytes.length);
     this.#blocks.bytes(leaf).set(bytes, this.#startOf(leaf));
-    cell.resize(treeValueBytes(1));
-    const flags = cell.bytes[cell.start] & ~FORM_MASK;
+    const flags = cell.bytes[cell.start];
+    cell.resize(treeValueBytes(1, 1));
     writeTreeHead(cell.bytes, cell.start, 1);
-    cell.bytes[cell.start] |= flags;
+    cell.bytes[cell.end - 1] = flags;
     this.#tree.open(leaf, 0, bytes.length);
     return ownedBytes;
   }

@@ -1,7 +1,7 @@
 // Hot path: a blob as extensions see it, with checked positions; bench in apps/node/bench/bloom.bench.ts.
 
 import { writeBytes } from '@slotmesh/arena';
-import type { Collections, ValueCell } from '@slotmesh/collections';
+import { type Collections, Form, formOf, type ValueCell } from '@slotmesh/collections';
 import type { WritableStoredValue } from '@slotmesh/extension';
 import { VALUE_BYTES_MAX } from '@slotmesh/keyspace';
 
@@ -21,7 +21,7 @@ export const LOADER: ValueOwner = {
   },
 };
 
-/** In the first byte of the cell: more bytes of the value will arrive from another node. No code of an extension sees such a value. */
+/** Among the flags of the blob: more bytes of the value will arrive from another node. No code of an extension sees such a value. */
 const PARTIAL = 0x80;
 /** The five bits below it have the version of the type that has last changed the value. */
 const VERSION_SHIFT = 2;
@@ -166,7 +166,7 @@ export class BlobValue implements WritableStoredValue {
   // ---- for the engine --------------------------------------------------------------------------------------------
 
   get isPartial(): boolean {
-    return (this.cell.bytes[this.cell.start] & PARTIAL) !== 0;
+    return (this.cell.bytes[flagsAt(this.cell)] & PARTIAL) !== 0;
   }
 
   set isPartial(isPartial: boolean) {
@@ -185,7 +185,8 @@ export class BlobValue implements WritableStoredValue {
   #setBits(mask: number, bits: number): void {
     const { cell } = this;
     cell.resize(cell.end - cell.start);
-    cell.bytes[cell.start] = (cell.bytes[cell.start] & ~mask) | bits;
+    const at = flagsAt(cell);
+    cell.bytes[at] = (cell.bytes[at] & ~mask) | bits;
   }
 
   *chunks(): Generator<Uint8Array> {
@@ -311,8 +312,12 @@ function keptCopy(bytes: Uint8Array): Uint8Array {
   return SPLICED_BYTES;
 }
 
-export function versionOf({ bytes, start }: ValueCell): number {
-  return (bytes[start] >> VERSION_SHIFT) & VERSION_MAX;
+function flagsAt({ bytes, start, end }: ValueCell): number {
+  return formOf(bytes, start) === Form.trees ? end - 1 : start;
+}
+
+export function versionOf(cell: ValueCell): number {
+  return (cell.bytes[flagsAt(cell)] >> VERSION_SHIFT) & VERSION_MAX;
 }
 
 /** Test runners give an extension another `Uint8Array` class than the server has. */

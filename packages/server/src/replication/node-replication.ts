@@ -497,7 +497,6 @@ export class NodeReplication implements ReplicationPort, Stage {
       hasPendingOutput: session.reply.length > 0 || session.transport.outputBytes > 0,
     });
     session.isReplica = this.#machine.isReplicaClient(session.id);
-    this.#processor.clients.noteRole(session);
     this.#processor.replicasAcknowledged();
     this.failover.check();
   }

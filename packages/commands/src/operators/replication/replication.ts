@@ -109,4 +109,5 @@ function handOver(context: CommandContext, args: Arguments): void {
   const { replication } = context.server;
   if (replication === null) context.error(NOT_SUPPORTED);
   else context.ordering(() => replication.replicaCommand(session, args));
+  context.server.clients.noteRole(session);
 }
