@@ -106,7 +106,7 @@ export const SHORT_MESSAGES: readonly Mutant[] = [
     edits: [
       {
         file: 'gossip/src/links/turns.ts',
-        find: 'if (!isForLease) return isSilent;',
+        find: 'if (!isForLease && !mayVoteSoon) return isSilent;',
         replace: 'if (context) return isSilent;',
       },
     ],

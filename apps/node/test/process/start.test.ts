@@ -250,7 +250,7 @@ describe('a start that fails', () => {
       [['--rdma-port', '6380'], 'RDMA is not supported'],
       [['--aclfile', 'users.acl'], 'users.acl cannot be read: No such file or directory'],
       [['--loadmodule', 'x.so'], 'modules in machine code are not supported'],
-      [['--user', 'alice', 'on', '+ts.get'], 'Unknown command or category name'],
+      [['--user', 'alice', 'on', '+nosuch.get'], 'Unknown command or category name'],
       [
         ['--cluster-enabled', 'yes', '--replicaof', '127.0.0.1', '6379'],
         'replicaof directive not allowed in cluster mode',

@@ -45,12 +45,14 @@ export function turnMsMin(context: GossipContext): number {
 
 /** Decides for one tick which of the members that take turns get a PING. */
 export class Turns {
+  #needsLease = false;
   #roundMs = 0;
   #silentMsMax = 0;
   /** The recent answers that the lease lacks. */
   #missing = 0;
 
   begin(context: GossipContext, needsLease: boolean): void {
+    this.#needsLease = needsLease;
     this.#roundMs = context.options.nodeTimeoutMs / ROUNDS_PER_TIMEOUT;
     this.#silentMsMax = pingIntervalMs(context.options);
     this.#missing = needsLease ? missingAnswers(context, context.nowMs - this.#roundMs) : 0;
@@ -61,12 +63,15 @@ export class Turns {
     const { topology, agreements, nowMs } = context;
     const share = agreements.isOwnTurn(node) ? OWN_TURN_SHARE : 1;
     const isSilent = nowMs - topology.pongReceivedMs(node) > share * this.#silentMsMax;
-    if (!isForLease) return isSilent;
+    // A primary without slots becomes a voter with its first one. The lease must not lack its answer then.
+    const mayVoteSoon = this.#needsLease && topology.isPrimary(node);
+    if (!isForLease && !mayVoteSoon) return isSilent;
     const roundMs = this.#roundMs;
     const answerAgeMs = nowMs - topology.pingAnsweredMs(node);
     const isTurn = nowMs - agreements.exchangedMs(node) >= share * roundMs;
     // A voter that pings more often than its turn would never leave one to this node.
     const isOverdue = answerAgeMs >= 2 * roundMs;
+    if (!isForLease) return isSilent || isOverdue;
     const isMissed = answerAgeMs >= roundMs && this.#missing > 0;
     if (isMissed) this.#missing--;
     return isSilent || isTurn || isOverdue || isMissed;

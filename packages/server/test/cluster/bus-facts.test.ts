@@ -49,7 +49,11 @@ it('logs nodes with their names or addresses, and why the cluster is down', () =
     machines.time.advance(3 * NODE_TIMEOUT_MS);
   }
   const log = machines.log(0).join('\n');
-  expect(log).toContain(`Node ${one} (10.0.0.1:6379) reported node ${two} (two?) as not reachable`);
+  // The node that suspects it first reports to the other one, which then announces the failure.
+  expect(log).toContain(`FAIL message received from ${one} (10.0.0.1:6379) about ${two} (two?)`);
+  expect(machines.log(1).join()).toContain(
+    `(10.0.0.0:6379) reported node ${two} (two?) as not reachable`,
+  );
   expect(log).toMatch(
     /slot is not served[^\n]*\n.*NODE.*possibly failing\n.*minority partition\.$/ms,
   );
