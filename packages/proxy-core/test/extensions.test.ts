@@ -64,3 +64,32 @@ it('learns of an extension that one node gets later, before it gives keys their 
   const calls = say(new VirtualClient(stage.cluster, node), 'INFO commandstats');
   expect(calls).toContain('cmdstat_command|info:calls=2,');
 });
+
+it('runs no command of a transaction alone if it cannot ask the nodes about it', () => {
+  const stage = new VirtualProxy({}, { replicas: 0, directives: { 'slotmesh-json': 'no' } });
+  const client = stage.connect();
+  say(client, 'GET a');
+  for (const node of stage.cluster.nodes) {
+    node.kill();
+    node.configure({ 'slotmesh-json': 'yes' });
+    node.start();
+  }
+  stage.cluster.advance(5000);
+  for (const node of [0, 1, 2]) stage.cluster.call(node, 'ACL', 'SETUSER', 'default', '-command');
+  say(client, 'MULTI');
+  expect(String(say(client, 'JSON.SET a $ 1'))).toContain('NOPERM');
+  expect(String(say(client, 'EXEC'))).toContain('EXECABORT');
+  expect(say(client, 'EXISTS a')).toBe(0);
+});
+
+it.each(['NOSUCH', `NOSUCH a\r\nb ${'x'.repeat(200)} c`, 'client nosuch a'])(
+  'refuses an unknown command in a transaction as a node does (%#)',
+  (line) => {
+    const stage = new VirtualProxy({}, { replicas: 0 });
+    const clients = [stage.connect(), new VirtualClient(stage.cluster, stage.cluster.nodes[0])];
+    const [ours, theirs] = clients.map((client) =>
+      ['MULTI', line, 'EXEC'].map((one) => String(say(client, one))),
+    );
+    expect(ours).toEqual(theirs);
+  },
+);

@@ -9,6 +9,7 @@ import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts'
 import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
 import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
 import type { Ticket } from '../cross-slot/slot-locks.ts';
+import { unknownCommandError } from '../nodes/node-commands.ts';
 import {
   copyArguments,
   encodeArguments,
@@ -61,6 +62,7 @@ export class CommandRunner {
   #rechecked: Arguments | null = null;
   /** The unknown command about which the nodes are asked. Its keys have no prefix yet. */
   #lookedUp: Arguments | null = null;
+  #lookUpError: string | null = null;
   /** The place of the current command in the queues of locked slots. */
   #ticket: Ticket | null = null;
   /** What the client's names hold of the budget. */
@@ -209,8 +211,9 @@ export class CommandRunner {
         `ERR Can't execute '${command.fullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
       );
     } else if (this.#transactions.isOpen && !((command?.flags ?? 0) & CommandFlag.inTransaction)) {
-      // The node explains what is wrong with an unknown command.
-      if (!this.#transactions.queue(args, rule)) this.#sendToSlot(client.homeSlot, args);
+      // An unknown command goes to no node. One that knows it after all would run it outside the transaction.
+      if (!this.#transactions.queue(args, rule))
+        client.fail(this.#lookUpError ?? unknownCommandError(args));
     } else if (rule !== null) {
       this.#applyRule(rule, args);
     } else if (slot === SEVERAL_SLOTS) {
@@ -260,7 +263,7 @@ export class CommandRunner {
   *#lookUp(args: Arguments): Task<void> {
     const { proxy, homeSlot } = this.#client;
     yield* proxy.cluster.untilLearned();
-    yield* proxy.cluster.commands.lookUp(args, homeSlot);
+    this.#lookUpError = yield* proxy.cluster.commands.lookUp(args, homeSlot);
   }
 
   /** Answers a command that the user may not run, or holds it back until the rules were read again. Returns whether it does. */

@@ -5,7 +5,7 @@
 
 import { COMMANDS, type Command } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
-import { type Arguments, encodeCommand, type Reply } from '@slotmesh/resp';
+import { type Arguments, encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
 import { textAt } from '../protocol/arguments.ts';
 import { decodeTextReply } from '../protocol/merge-replies.ts';
@@ -17,6 +17,8 @@ export const ABOUT_NODE: readonly string[][] = [['INFO', 'server'], ['HELLO']];
 
 /** No node is asked about a longer name. */
 const NAME_BYTES_MAX = 256;
+/** An error repeats at most so much of what the client sent. */
+const ECHO_BYTES_MAX = 128;
 const BUILT_IN: ReadonlySet<string> = new Set(COMMANDS.map(({ name }) => name));
 
 export class NodeCommands {
@@ -50,19 +52,25 @@ export class NodeCommands {
     }
   }
 
-  /** Asks about an unknown command: at the owner of its first argument, which is often a key, and at the node that would get it otherwise. */
-  *lookUp(args: Arguments, homeSlot: number): Task<void> {
+  /**
+   * Asks about an unknown command: at the owner of its first argument, which is often a key, and at the node that would get it otherwise.
+   * Returns the error of a question that has failed.
+   */
+  *lookUp(args: Arguments, homeSlot: number): Task<string | null> {
     const { finder, table } = this.#cluster;
     const { buffer, starts, ends } = args;
     const name = nameAt(args, 0);
-    if (finder.learned === null || name === '' || BUILT_IN.has(name)) return;
-    const isKnown = () => finder.learned?.resolve(args) !== null;
+    if (name === '' || BUILT_IN.has(name)) return null;
+    const isKnown = () => Boolean(finder.learned?.resolve(args));
     const keySlot = args.count > 1 ? keySlotOfRange(buffer, starts[1], ends[1]) : homeSlot;
     const shard = table.shardOf(keySlot);
     const isElsewhere = shard?.primary.isReachable && shard !== table.shardOf(homeSlot);
+    let error: string | null = null;
     for (const slot of isElsewhere ? [keySlot, homeSlot] : [homeSlot]) {
-      if (isKnown()) return;
-      const [row = null] = listOf(yield* this.#ask(slot, ['COMMAND', 'INFO', name]));
+      if (isKnown()) return null;
+      const reply = yield* this.#ask(slot, ['COMMAND', 'INFO', name]);
+      if (reply instanceof ReplyError) error = reply.message;
+      const [row = null] = listOf(reply);
       const names = namesOf(row);
       const isSubcommand = names.length > 1 && args.count > 1;
       if (!names.includes(isSubcommand ? `${name}|${nameAt(args, 1)}` : name)) continue;
@@ -70,11 +78,31 @@ export class NodeCommands {
       for (const question of ABOUT_NODE) about.push(yield* this.#ask(slot, question));
       if (!isKnown()) this.learn([row], about);
     }
+    return error;
   }
 
   *#ask(slot: number, question: readonly string[]): Task<Reply> {
     return decodeTextReply(yield* callSlot(this.#cluster, slot, encodeCommand(question)));
   }
+}
+
+/** What a node says about a command that it lacks. */
+export function unknownCommandError(args: Arguments): string {
+  const word = (i: number, bytesMax = ECHO_BYTES_MAX): string => {
+    const end = Math.min(args.ends[i], args.starts[i] + bytesMax);
+    return String.fromCharCode(...args.buffer.subarray(args.starts[i], end)).replace(
+      /[\r\n]/g,
+      ' ',
+    );
+  };
+  if (args.count > 1 && BUILT_IN.has(nameAt(args, 0))) {
+    return `ERR unknown subcommand '${word(1)}'. Try ${word(0).toUpperCase()} HELP.`;
+  }
+  let rest = '';
+  for (let i = 1; i < args.count && rest.length < ECHO_BYTES_MAX; i++) {
+    rest += `'${word(i, ECHO_BYTES_MAX - rest.length)}' `;
+  }
+  return `ERR unknown command '${word(0)}', with args beginning with: ${rest}`;
 }
 
 /** The name in a row of COMMAND, and the full names of its subcommands. */
