@@ -45,8 +45,8 @@ export const EPOCHS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    script: 's01-equal-epochs',
-    foundBy: ['A9'],
+    script: 's09-epoch-without-election',
+    foundBy: ['condition'],
   },
   {
     name: 'epoch-not-saved',
