@@ -140,9 +140,10 @@ describe('a failure', () => {
     machines.time.advance(NODE_TIMEOUT_MS - 100);
     expect(ids.map((id) => flagsOf(machines, 0, id))).toEqual(['master', 'slave']);
     machines.time.advance(NODE_TIMEOUT_MS / 3);
-    for (const i of [0, 5, 6, 11]) {
-      for (const id of ids) expect(flagsOf(machines, i, id)).toMatch(/,fail$/);
-    }
+    for (const i of [0, 5, 6, 11]) expect(flagsOf(machines, i, ids[0])).toBe('master,fail');
+    // A voter gets a PING within a third of the node timeout, and a replica within half of it.
+    machines.time.advance(NODE_TIMEOUT_MS / 6);
+    for (const i of [0, 5, 6, 11]) expect(flagsOf(machines, i, ids[1])).toBe('slave,fail');
   });
 
   it('reaches a node that was away', () => {
