@@ -168,6 +168,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'durable', singleShard: true },
     what: 'N14: the only node stopped answering during the survey, and recover planned to give up all slots',
   },
+  {
+    seed: 148_000_026,
+    settings: { judge: 'disk', configured: true },
+    what: 'P8: a former primary lost its last slot to another shard, and so did not follow its successor',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */

@@ -193,33 +193,40 @@ function reportLoss(
   if (lostByShard.length === 0) return;
   // A replica may have been told too early that its primary owns a slot which this node imports. The replica goes on importing the slot.
   for (const slot of lostByShard) if (topology.migratingSlots.has(slot)) topology.closeSlot(slot);
-  const isOver = isReplaced(context, claimant, lostByShard.length, claimed);
+  const successor = successorOf(context, claimant, lostByShard.length, claimed);
+  const isOver = successor !== NO_NODE;
   const deleteKeys = !isOver && lost.some((slot) => facts.keyCountInSlot(slot) > 0);
   context.push({ kind: 'slotsLost', slots: lostByShard, deleteKeys });
   const by = topology.idOf(claimant);
   context.notice({ kind: 'slotsTaken', by, slots: lostByShard });
-  if (isOver) context.news.push({ kind: 'replaced', node: claimant });
+  if (isOver) context.news.push({ kind: 'replaced', node: successor });
 }
 
 /**
- * Whether the shard has no slots left and becomes part of the claimant's shard. Without
- * `allowReplicaMigration` that happens only if the claimant was a replica of this shard. Redis 7.0
- * does not send its shard id. If the claimant or the primary has none, the claimant counts as a
- * former replica if it claims nothing but the slots that it took here.
+ * The primary that this node follows because its shard has no slots left, or {@link NO_NODE}.
+ * A former replica of this shard comes first. It need not be the claimant of the last slot: it may
+ * have given that slot away while this node was down. Any other claimant needs `allowReplicaMigration`.
+ * Redis 7.0 does not send its shard id. If the claimant or the primary has none, the claimant counts
+ * as a former replica if it claims nothing but the slots that it took here.
  */
-function isReplaced(
+function successorOf(
   { topology, options }: GossipContext,
   claimant: NodeIndex,
   taken: number,
   claimed: number,
-): boolean {
+): NodeIndex {
   const { self } = topology;
   const primary = topology.isPrimary(self) ? self : topology.primaryOf(self);
-  if (topology.slotsOf(primary).count > 0) return false;
+  if (topology.slotsOf(primary).count > 0) return NO_NODE;
   const shardId = topology.shardIdOf(self);
-  const isOfThisShard = shardId !== '' && topology.shardIdOf(claimant) === shardId;
+  const promoted = [claimant, ...topology.nodes()].find(
+    (node) => shardId !== '' && topology.isVoter(node) && topology.shardIdOf(node) === shardId,
+  );
+  if (promoted !== undefined) return promoted;
   const isShardUnknown = topology.shardIdOf(claimant) === '' || topology.shardIdOf(primary) === '';
-  return options.allowReplicaMigration || isOfThisShard || (isShardUnknown && taken === claimed);
+  return options.allowReplicaMigration || (isShardUnknown && taken === claimed)
+    ? claimant
+    : NO_NODE;
 }
 
 /**
