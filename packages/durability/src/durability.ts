@@ -332,7 +332,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       keepers: chooseKeepers(facts, replicas, []),
       formerKeepers: [],
     });
-    this.#keeper.hasNews = true;
+    this.#keeper.news.push(shard);
   }
 
   /**
@@ -354,7 +354,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   giveUp(record: ShardRecord, shard: string): void {
     const { registers } = this.#context;
     registers.learn({ ...record, shard, generation: registers.nextGeneration, phase: 'off' });
-    this.#keeper.hasNews = true;
+    this.#keeper.news.push(shard);
   }
 
   /** Has this leader turn the mode off. A successor does not know of the order, unless the record was proposed already. */

@@ -7,8 +7,8 @@ import { PROBE_MS, TOLD_RECORDS_MAX } from './limits.ts';
 import { isNewer, type ShardRecord } from './record.ts';
 
 export class Keeper {
-  /** This node has created a record, which all others get at the next tick. */
-  hasNews = false;
+  /** The shards whose records this node has created. All others get them at the next tick. */
+  readonly news: string[] = [];
   readonly #context: Context;
   /** By shard: the nodes whose answers wait for a save. */
   readonly #waiting = new Map<string, Set<string>>();
@@ -50,13 +50,21 @@ export class Keeper {
   /** Tells one node after the other what it knows, in case that node has missed a message. */
   tick(): void {
     const { facts, registers, nowMs } = this.#context;
-    if (registers.all.size === 0 || (nowMs - this.#toldMs < PROBE_MS && !this.hasNews)) return;
+    for (const shard of this.news.splice(0)) this.#announce(shard);
+    if (registers.all.size === 0 || nowMs - this.#toldMs < PROBE_MS) return;
     const nodes = facts.reachableNodes();
     const next = this.#toldCount++ % Math.max(nodes.length, 1);
     const inTurn = nodes.slice(next, next + 1).filter((node) => !facts.hasSameRecords?.(node));
-    for (const node of this.hasNews ? nodes : inTurn) this.tell(node);
+    for (const node of inTurn) this.tell(node);
     this.#toldMs = nowMs;
-    this.hasNews = false;
+  }
+
+  #announce(shard: string): void {
+    const { facts, registers, nowMs } = this.#context;
+    const chosen = registers.all.get(shard)?.chosen;
+    if (chosen === undefined) return;
+    for (const node of facts.reachableNodes()) this.#context.send(node, { kind: 'tell', chosen });
+    this.#toldMs = nowMs;
   }
 
   /** Sends the records that name this node, and as many of the others as the limit allows, in turn. */

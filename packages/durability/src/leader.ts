@@ -40,6 +40,8 @@ export class Leader {
   #ownFirstUntilMs: Millis = Number.NEGATIVE_INFINITY;
   #leadsSinceMs: Millis = Number.NEGATIVE_INFINITY;
   #probedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** This record has the best keepers. The choice looks at all nodes, so it is repeated only after the next tick. */
+  #wellKept: ShardRecord | null = null;
 
   constructor(context: Context, first: ShardRecord) {
     this.#context = context;
@@ -85,6 +87,7 @@ export class Leader {
 
   tick(elapsedMs: number): void {
     const { facts, nowMs } = this.#context;
+    this.#wellKept = null;
     if (this.record === null || facts.isStreamHeld()) return;
     this.followers.tick(elapsedMs);
     if (nowMs - this.#probedMs < PROBE_MS) return;
@@ -205,8 +208,11 @@ export class Leader {
     if (record.formerKeepers.length > 0) return { formerKeepers: [] };
     const step = this.moves.takeChange(record);
     if (step !== null) return step;
-    const keepers = chooseKeepers(this.#context.facts, members, record.keepers);
-    if (differ(keepers, record.keepers)) return { keepers, formerKeepers: record.keepers };
+    if (record !== this.#wellKept) {
+      const keepers = chooseKeepers(this.#context.facts, members, record.keepers);
+      if (differ(keepers, record.keepers)) return { keepers, formerKeepers: record.keepers };
+      this.#wellKept = record;
+    }
     if (record.phase !== 'starting' || this.#missing(record).length > 0) return null;
     return { phase: 'on' };
   }

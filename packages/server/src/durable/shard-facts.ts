@@ -20,6 +20,8 @@ export class ShardFacts implements DurabilityFacts {
   /** The places of all nodes at the last {@link look}. The rules ask for them in every batch. */
   #places = new Map<string, Place>();
   #burdens: KeeperBurdens | null = null;
+  /** All that the last {@link look} depended on. It rarely changes between two ticks. */
+  #seen: readonly unknown[] = [];
   #shared: ReadonlyMap<string, Register> | null = null;
 
   constructor(parts: DurableParts, identity: DataIdentity, disk: DiskHealth) {
@@ -32,12 +34,19 @@ export class ShardFacts implements DurabilityFacts {
   look(records: readonly ShardRecord[]): string[] {
     const { topology, core } = this.#parts.cluster;
     const { self } = topology;
-    this.#burdens = new KeeperBurdens(topology, records);
-    const nodes = this.#burdens.inRingOrder(
-      [...topology.nodes()].filter(
-        (node) => node !== self && core.reachesOwnKind(node) && !this.#isFailing(node),
-      ),
+    const reachable = [...topology.nodes()].filter(
+      (node) => node !== self && core.reachesOwnKind(node) && !this.#isFailing(node),
     );
+    const seen = [
+      records,
+      topology.revision,
+      ...reachable.map((node) => topology.outboundLink(node)),
+    ];
+    const before = this.#seen;
+    if (seen.length === before.length && seen.every((one, i) => one === before[i])) return [];
+    this.#seen = seen;
+    this.#burdens = new KeeperBurdens(topology, records);
+    const nodes = this.#burdens.inRingOrder(reachable);
     this.#places = new Map();
     for (const node of topology.nodes()) {
       const { availabilityZone: zone, machine = '' } = topology.labelsOf(node);
