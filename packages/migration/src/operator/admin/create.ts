@@ -22,7 +22,7 @@ import { refuse } from './errors.ts';
 import { layOut, type Shard } from './layout.ts';
 import { placeOf } from './places.ts';
 import { requireSupport, stepsToMode } from './single-shard.ts';
-import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
+import { callTo, independent, type Operation, type Stages, type Step, send } from './steps.ts';
 import { inspect, isSingleShard, knows, type LiveNode, ownersOf } from './survey.ts';
 
 export interface CreateRequest {
@@ -32,6 +32,9 @@ export interface CreateRequest {
   /** The cluster promises to stay one shard, and serves commands across slots. */
   readonly singleShard?: boolean;
 }
+
+const GROUP_SIZE_MIN = 25;
+const GROUPS_MAX = 8;
 
 /** The nodes are the seeds of the run. Those that are left over become further replicas. */
 export function* create(
@@ -79,17 +82,33 @@ function missingSteps(nodes: readonly LiveNode[], shardCount: number): Stages {
   if (isFormed && owners.length !== shardCount) {
     refuse(`the nodes are a cluster of ${count(owners.length, 'primary', 'primaries')} already`);
   }
-  // Other machines cannot meet a node at a loopback address.
-  const order = [...nodes].sort((a, b) => Number(isLoopback(a)) - Number(isLoopback(b)));
-  const calls = order.flatMap((node, i) => meetings(node, order.slice(0, i)));
   const followers = shards.flatMap(({ replicas }) => replicas);
   return [
     isFormed ? [] : [...slotSteps(shards), ...epochSteps(nodes)],
-    ...introduction('Introduce the nodes to each other', calls, nodes),
-    shards.flatMap((shard) => replicaSteps(shard, nodes)),
+    ...introductions(nodes),
+    shards.flatMap((shard) => replicaSteps(shard, nodes)).map(independent),
     awaitSync(nodes.filter((node) => isFollower(node, followers))),
     awaitAgreement(nodes, nodes),
   ];
+}
+
+/**
+ * A large cluster forms in groups. If all links were opened at once, nodes that share a machine would answer too late, and be marked as
+ * failed. Each node meets the nodes just before it, so that no node gets the MEETs of all.
+ */
+function introductions(nodes: readonly LiveNode[]): Stages {
+  // Other machines cannot meet a node at a loopback address.
+  const order = [...nodes].sort((a, b) => Number(isLoopback(a)) - Number(isLoopback(b)));
+  const size = Math.max(GROUP_SIZE_MIN, Math.ceil(order.length / GROUPS_MAX));
+  return Array.from({ length: Math.ceil(order.length / size) }).flatMap((_, group) => {
+    const start = group * size;
+    const joined = order.slice(0, start + size);
+    const calls = joined
+      .slice(start)
+      .flatMap((node, i) => meetings(node, order.slice(0, start + i).reverse()));
+    const whom = joined.length < order.length ? `first ${joined.length} nodes` : 'nodes';
+    return introduction(`Introduce the ${whom} to each other`, calls, joined);
+  });
 }
 
 function isFollower(node: LiveNode, planned: readonly LiveNode[]): boolean {

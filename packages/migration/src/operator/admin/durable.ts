@@ -11,7 +11,7 @@ import { kindOf, PRIMARIES_FOR_FAILOVER } from './agreement.ts';
 import { durableStateOf, isDurable, KEEPER_COUNT } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { listOf } from './node-names.ts';
-import { callTo, type Operation, type Stages, send } from './steps.ts';
+import { callTo, independent, type Operation, type Stages, send } from './steps.ts';
 import {
   isLive,
   type LiveNode,
@@ -147,7 +147,8 @@ export function stepsToOn(nodes: readonly SurveyedNode[]): Stages {
   return [
     owners
       .filter((node) => !isDurable(node))
-      .map((node) => send(`Turn durable writes on at ${node.name}`, node, durableOrder('ON'))),
+      .map((node) => send(`Turn durable writes on at ${node.name}`, node, durableOrder('ON')))
+      .map(independent),
     starting === undefined
       ? []
       : [
@@ -166,9 +167,9 @@ function stepsToOff(nodes: readonly SurveyedNode[]): Stages {
   const unaware = nodes.filter(isDurable);
   const detail = `${listOf(unaware)} still has durable writes`;
   return [
-    owners.map((node) =>
-      send(`Turn durable writes off at ${node.name}`, node, durableOrder('OFF')),
-    ),
+    owners
+      .map((node) => send(`Turn durable writes off at ${node.name}`, node, durableOrder('OFF')))
+      .map(independent),
     unaware.length === 0 ? [] : [{ kind: 'wait', text: 'Wait until all nodes know it', detail }],
   ];
 }

@@ -39,6 +39,8 @@ export type Step = { readonly text: string } & (
       readonly repeatMs?: number;
       /** The likely cause if they have none. */
       readonly detail?: string;
+      /** It need not wait for the replies of other such steps. All nodes then get the news of many steps at once, and save it once. */
+      readonly isIndependent?: boolean;
     }
   | {
       readonly kind: 'wait';
@@ -67,9 +69,14 @@ export interface Operation {
 }
 
 const REPEAT_MS = 1000;
+const BATCHES_MAX = 4;
 
 export function send(text: string, node: LiveNode, ...commands: Command[]): Step {
   return { kind: 'send', text, calls: commands.map((command) => callTo(node, command)) };
+}
+
+export function independent(step: Step): Step {
+  return step.kind === 'send' ? { ...step, isIndependent: true } : step;
 }
 
 export function callTo({ id, report }: LiveNode, command: Command): Call {
@@ -113,15 +120,15 @@ function* converge(
     try {
       const stage = (yield* replan()).find((steps) => steps.length > 0);
       if (stage === undefined) return run.result(true);
-      for (const step of stage) {
+      for (const batch of batchesOf(stage)) {
         if (run.isStopped()) break;
-        if (!ranAtMs.has(step.text)) {
+        for (const { text } of batch.filter((step) => !ranAtMs.has(step.text))) {
           stalledMs = 0;
-          ranAtMs.set(step.text, Number.NEGATIVE_INFINITY);
-          onStep(step.text);
+          ranAtMs.set(text, Number.NEGATIVE_INFINITY);
+          onStep(text);
         }
-        yield* carryOut(run, step, ranAtMs);
-        if (step.kind === 'work') sinceMs = cluster.nowMs;
+        yield* carryOut(run, batch, ranAtMs);
+        if (batch[0].kind === 'work') sinceMs = cluster.nowMs;
       }
       problem = timeoutOf(stage[0]);
       isProgressing = stage.some((step) => step.kind === 'wait' && step.isProgressing);
@@ -137,18 +144,31 @@ function* converge(
   return run.result(false);
 }
 
-/** `ranAtMs` must have an entry for the step. */
+/** The steps that run together, so that the number of rounds does not grow with the cluster. */
+function batchesOf(stage: readonly Step[]): Step[][] {
+  const isIndependent = stage.every((step) => step.kind === 'send' && step.isIndependent);
+  const size = isIndependent ? Math.ceil(stage.length / BATCHES_MAX) : 1;
+  const length = Math.ceil(stage.length / size);
+  return Array.from({ length }, (_, i) => stage.slice(i * size, (i + 1) * size));
+}
+
+/** `ranAtMs` must have an entry for each step. */
 export function* carryOut(
   { cluster }: Run,
-  step: Step,
+  steps: readonly Step[],
   ranAtMs: Map<string, number>,
 ): AdminTask<void> {
-  if (step.kind === 'work') yield* step.run();
-  if (step.kind !== 'send') return;
-  if (cluster.nowMs - (ranAtMs.get(step.text) as number) < (step.repeatMs ?? REPEAT_MS)) return;
-  ranAtMs.set(step.text, cluster.nowMs);
-  for (const [i, reply] of (yield* cluster.send(step.calls)).entries()) {
-    const { address, command } = step.calls[i];
+  for (const step of steps) if (step.kind === 'work') yield* step.run();
+  const due = steps
+    .filter((step) => step.kind === 'send')
+    .filter(
+      ({ text, repeatMs = REPEAT_MS }) => cluster.nowMs - (ranAtMs.get(text) as number) >= repeatMs,
+    );
+  if (due.length === 0) return;
+  for (const { text } of due) ranAtMs.set(text, cluster.nowMs);
+  const calls = due.flatMap((step) => step.calls);
+  for (const [i, reply] of (yield* cluster.send(calls)).entries()) {
+    const { address, command } = calls[i];
     const error = errorOf(reply, addressText(address), command);
     if (error !== null) throw error;
   }

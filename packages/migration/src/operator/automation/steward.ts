@@ -65,7 +65,7 @@ export class Steward {
     for (const step of steps) {
       if (!before.has(step.text)) options.onStep(step.text);
       try {
-        yield* carryOut(run, step, this.#ranAtMs);
+        yield* carryOut(run, [step], this.#ranAtMs);
       } catch (error) {
         // The next round must not skip this step as sent, and run those that depend on it.
         this.#ranAtMs.set(step.text, -Infinity);
