@@ -8,6 +8,7 @@ import { searchByName } from './addresses/name-search.ts';
 import { followClaims } from './addresses/relocation.ts';
 import { detectPfail, sweepReports } from './failure.ts';
 import { Collectors } from './links/collectors.ts';
+import { unprovenPauseMs } from './links/link-proof.ts';
 import { sendPing } from './links/ping.ts';
 import { Turns, takesTurns, turnMsMin } from './links/turns.ts';
 import { needsWarning, warnOf } from './links/warnings.ts';
@@ -266,6 +267,8 @@ function pingIfDue(
   const link: LinkId = topology.outboundLink(node);
   if (link === NO_LINK || topology.pingSentMs(node) !== 0) return false;
   const silentMs = nowMs - topology.pongReceivedMs(node);
+  // Gossip can report an answer with a time in the future.
+  if (!isUrgent && Math.max(silentMs, 0) < unprovenPauseMs(context, node)) return false;
   const isForLease = leasePingMs !== 0 && topology.isVoter(node);
   const hasTurns = takesTurns(context, node);
   let isDue = hasTurns

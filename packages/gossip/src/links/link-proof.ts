@@ -26,11 +26,12 @@ import { type LinkId, NO_LINK, type NodeIndex } from '@slotmesh/topology';
 import { extensionsFor } from '../messages/extensions.ts';
 import { buildHeader } from '../messages/header.ts';
 import type { GossipContext } from '../state/context.ts';
-import { PROOF_DEMAND_PAUSE_MS, STALE_ATTEMPT_MS } from '../state/limits.ts';
+import { PROOF_DEMAND_PAUSE_MS, pingIntervalMs, STALE_ATTEMPT_MS } from '../state/limits.ts';
 import { isInbound } from '../state/link-table.ts';
 import { ProofSupport } from '../state/peer-proofs.ts';
 
 const HIGH = 2 ** 32;
+const UNPROVEN_PAUSE_SHARE = 3 / 4;
 
 /** What a node says about the links between it and the receiver. */
 interface Proof {
@@ -182,6 +183,17 @@ export function noteSupport(
   if (!provesLinks) return;
   if (isNew) sendProof(context, node);
   else if (topology.inboundLink(node) === NO_LINK) demandProof(context, node);
+}
+
+/**
+ * The least time between an answer of a member and the next PING. Until the member's token has arrived, its answers extend no lease,
+ * and a primary would ask again at each tick. The pause grows with the wait, because the likely cause is an overloaded machine.
+ */
+export function unprovenPauseMs(context: GossipContext, node: NodeIndex): number {
+  const { topology, links, proofs, options, nowMs } = context;
+  if (proofs.receivedFrom(node) !== 0 || proofs.support(node) !== ProofSupport.yes) return 0;
+  const waitedMs = nowMs - links.createdMs(topology.outboundLink(node));
+  return Math.min(UNPROVEN_PAUSE_SHARE * waitedMs, pingIntervalMs(options) / 2);
 }
 
 /** Whether a link may belong to a member that cannot prove it. */

@@ -13,6 +13,9 @@ import { sendPing } from './ping.ts';
 
 /** A primary exchanges messages with each voter this often in a node timeout, and wants answers of a majority that are as recent. */
 const ROUNDS_PER_TIMEOUT = 3;
+/** Among many voters one always asks a failed node soon, and warns the others. So their rounds can be longer. */
+const ROUNDS_AMONG_MANY = 2.5;
+const FEW_VOTERS_MAX = 32;
 /** The node whose turn it is waits for this share of the interval. The rest covers its tick and the delay of its PING. */
 const OWN_TURN_SHARE = 0.85;
 
@@ -53,7 +56,9 @@ export class Turns {
 
   begin(context: GossipContext, needsLease: boolean): void {
     this.#needsLease = needsLease;
-    this.#roundMs = context.options.nodeTimeoutMs / ROUNDS_PER_TIMEOUT;
+    const areFew = context.topology.census.voters <= FEW_VOTERS_MAX;
+    this.#roundMs =
+      context.options.nodeTimeoutMs / (areFew ? ROUNDS_PER_TIMEOUT : ROUNDS_AMONG_MANY);
     this.#silentMsMax = pingIntervalMs(context.options);
     this.#missing = needsLease ? missingAnswers(context, context.nowMs - this.#roundMs) : 0;
   }
