@@ -381,9 +381,10 @@ export class ClusterNode implements ClusterPort, Stage {
     if (input.kind === 'message' && input.message.kind === 'module') {
       this.features.receive(input.link, input.message);
     }
-    // New nodes are connected to at the next beats, and a cluster that is down recovers at one.
+    // New nodes are connected to at the next beats, and a cluster that is down recovers at one. A new node just waits.
     const { linkedCount, size, clusterState } = this.topology;
-    if (linkedCount !== size - 1 || clusterState === 'fail') heartbeat.noteEvent();
+    const isNew = size === 1 && this.topology.census.voters === 0;
+    if (linkedCount !== size - 1 || (clusterState === 'fail' && !isNew)) heartbeat.noteEvent();
     this.#schedule();
   }
 

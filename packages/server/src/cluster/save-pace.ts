@@ -8,8 +8,9 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodeIndex, Topology } from '@slotmesh/topology';
 
 /** A table up to this size takes less than a millisecond to format. */
-const SMALL_TABLE_MAX = 64;
-const PAUSE_MS_PER_NODE = 4;
+const SMALL_TABLE_MAX = 32;
+const PAUSE_MS_PER_NODE = 20;
+const PAUSE_MS_MAX = 4000;
 
 /** Other nodes hear of a change of these only after it is saved. */
 interface Claim {
@@ -42,7 +43,8 @@ export class SavePace {
     const topology = this.#topology;
     if (this.followsReshard && topology.isReplica(topology.self)) return true;
     const { size } = topology;
-    if (size <= SMALL_TABLE_MAX || nowMs - this.#savedMs >= size * PAUSE_MS_PER_NODE) return false;
+    const pauseMs = Math.min(size * PAUSE_MS_PER_NODE, PAUSE_MS_MAX);
+    if (size <= SMALL_TABLE_MAX || nowMs - this.#savedMs >= pauseMs) return false;
     const { primary, configEpoch, slots } = claimOf(topology);
     const saved = this.#claim;
     return primary === saved.primary && configEpoch === saved.configEpoch && slots === saved.slots;
