@@ -3,6 +3,7 @@
 import { chmodSync, unlinkSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { getSystemErrorName } from 'node:util';
+import { acceptPriority } from './accept-priority.ts';
 import { tryBind } from './bind-trial.ts';
 import { Connection, type ConnectionHandler } from './connection.ts';
 import { errorCode, ListenError } from './errors.ts';
@@ -34,7 +35,10 @@ const FLAG_IPV6_ONLY = 1;
 const PORT_MAX = 65_535;
 
 function serverFor(onSocket: (socket: Socket) => void): Server {
-  return createServer({ pauseOnConnect: true }, onSocket);
+  return createServer({ pauseOnConnect: true }, (socket) => {
+    acceptPriority.noteAccept();
+    onSocket(socket);
+  });
 }
 
 function acceptor(accept: Accept): (socket: Socket) => void {

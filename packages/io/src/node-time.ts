@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { acceptPriority, processCpuMs } from './accept-priority.ts';
 
 /** A timer of Node.js with a longer delay, above 24.8 days, fires at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
@@ -21,12 +22,11 @@ export class NodeTime {
   }
 
   cpuMs(): number {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1000;
+    return processCpuMs();
   }
 
   soon(task: () => void): void {
-    setImmediate(task);
+    if (!acceptPriority.delays(task)) setImmediate(task);
   }
 
   after(delayMs: number, task: () => void): { cancel(): void } {
