@@ -10,6 +10,7 @@ import { testFolder } from '../../../scripts/testing/lifetimes.ts';
 import { flock } from '../src/lock/flock.ts';
 import { HeldLock } from '../src/lock/held-lock.ts';
 import { listeningSocket } from '../src/lock/listening-socket.ts';
+import { LockWatch } from '../src/lock/lock-watch.ts';
 import { processIdentity } from '../src/process-identity.ts';
 
 const CONTAINER = ['--pid', '--net', '--fork', '--mount-proc', '--kill-child'];
@@ -132,4 +133,18 @@ it('falls back on the process id, and notices a writer that has replaced it', ()
   first.release();
   expect(() => HeldLock.acquire([path])).toThrow(LOCKED);
   second.release();
+});
+
+it.each([0, 1])('is not untouched after the loss of its name %i', (i) => {
+  const folder = newFolder();
+  const paths = [join(folder, 'file'), join(folder, 'former')];
+  const first = HeldLock.acquire(paths);
+  const watch = LockWatch.open(`${paths[0]}.lock`);
+  watch?.close();
+  expect(first.isUntouched).toBe(watch !== null);
+  fs.rmSync(`${paths[i]}.lock`);
+  expect(first.isUntouched).toBe(false);
+  const second = HeldLock.acquire([paths[i]]);
+  expect([first.isUntouched, first.isTaken]).toEqual([false, true]);
+  for (const lock of [first, second]) lock.release();
 });

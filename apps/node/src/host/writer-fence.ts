@@ -4,13 +4,16 @@
 // the lock file was deleted. The other writer leaves one of two traces: its lock has replaced ours, or it has appended to
 // our append-only file. From then on every change of a file fails, so the server refuses writes as it does on a broken disk.
 
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { FileError, type FileSystem } from '@slotmesh/io';
 import { HeldLock } from '@slotmesh/io/internal';
 import type { AppendFile, FileDone, FileLock, HostFolders } from '@slotmesh/server';
 
 /** Appends within this time share one check. Another writer needs longer from taking the lock to reading the files. */
 const CHECK_INTERVAL_MS = 1;
+/** The lock files are read this often. In between, it is enough that they look untouched. */
+const READ_INTERVAL_MS = 100;
+const ONE_BYTE = new Uint8Array(1);
 
 /** An append-only file that is open, and the size that our own writes can have given it. */
 interface OpenFile {
@@ -25,6 +28,7 @@ export class WriterFence {
   readonly #files = new Set<OpenFile>();
   #failure: FileError | null = null;
   #checkedMs = Number.NEGATIVE_INFINITY;
+  #readMs = Number.NEGATIVE_INFINITY;
 
   lock(paths: readonly string[]): FileLock {
     const lock = HeldLock.acquire(paths);
@@ -75,8 +79,7 @@ export class WriterFence {
     this.#files.add(open);
     return {
       write: (position, bytes, done) => {
-        const isDue = performance.now() - this.#checkedMs >= CHECK_INTERVAL_MS;
-        const failure = isDue ? this.#check() : this.#failure;
+        const failure = this.#checkForAppend();
         if (failure !== null) {
           setImmediate(() => this.#files.has(open) && done(failure));
           return;
@@ -99,20 +102,30 @@ export class WriterFence {
     return failure === null;
   }
 
-  #check(): FileError | null {
-    this.#checkedMs = performance.now();
+  #checkForAppend(): FileError | null {
+    const nowMs = performance.now();
+    if (nowMs - this.#checkedMs < CHECK_INTERVAL_MS) return this.#failure;
+    this.#checkedMs = nowMs;
+    const isQuick = nowMs - this.#readMs < READ_INTERVAL_MS;
+    if (!isQuick) this.#readMs = nowMs;
+    return this.#check(isQuick);
+  }
+
+  #check(isQuick = false): FileError | null {
     if (this.#failure !== null) return this.#failure;
-    const path = this.#findTrace();
+    const path = this.#findTrace(isQuick);
     if (path !== null) this.#failure = new FileError('write', path, { code: 'ANOTHER_WRITER' });
     return this.#failure;
   }
 
-  #findTrace(): string | null {
+  #findTrace(isQuick: boolean): string | null {
     try {
       for (const { path, descriptor, sizeBytesMax } of this.#files) {
-        if (fstatSync(descriptor).size > sizeBytesMax) return path;
+        if (readSync(descriptor, ONE_BYTE, 0, 1, sizeBytesMax) > 0) return path;
       }
-      for (const [lock, path] of this.#locks) if (lock.isTaken) return path;
+      for (const [lock, path] of this.#locks) {
+        if (!(isQuick && lock.isUntouched) && lock.isTaken) return path;
+      }
     } catch {
       // A file that cannot be looked at, as without a free descriptor, is no sign of a writer.
     }

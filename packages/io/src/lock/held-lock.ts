@@ -27,6 +27,7 @@ import { stemOf } from '../temporary-files.ts';
 import { flock } from './flock.ts';
 import { listeningSocket } from './listening-socket.ts';
 import { formatHolder, type Holder, parseHolder, readHolder, readIfThere } from './lock-file.ts';
+import { LockWatch } from './lock-watch.ts';
 import type { Proof } from './proof.ts';
 
 /** The first that works is used. */
@@ -44,6 +45,8 @@ export class HeldLock {
   readonly word: string;
   readonly #lockPaths: string[] = [];
   #endProof: (() => void) | null;
+  /** Undefined until it is needed, because it takes a descriptor. */
+  #watch: LockWatch | null | undefined = undefined;
 
   private constructor(word: string, endProof: () => void) {
     this.word = word;
@@ -94,6 +97,14 @@ export class HeldLock {
     });
   }
 
+  /** A quick check for frequent writes. If it is false, {@link isTaken} decides. It does not notice a move of the whole folder. */
+  get isUntouched(): boolean {
+    if (this.#watch === undefined) this.#watch = LockWatch.open(this.#lockPaths[0]);
+    const isOwn = (lockPath: string): boolean =>
+      parseHolder(readIfThere(lockPath) ?? '')?.word === this.word;
+    return this.#watch?.isInPlace(() => this.#lockPaths.every(isOwn)) ?? false;
+  }
+
   /** Idempotent. It leaves a lock file of another holder in place. */
   release(): void {
     try {
@@ -103,6 +114,8 @@ export class HeldLock {
     } finally {
       this.#endProof?.();
       this.#endProof = null;
+      this.#watch?.close();
+      this.#watch = null;
     }
   }
 }
