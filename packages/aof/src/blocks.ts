@@ -1,5 +1,7 @@
 // Hot path: per command written. Memory for bytes that wait for the disk. Blocks are reused, so steady writing leaves no garbage.
 
+import { writeBytes } from '@slotmesh/resp';
+
 const BLOCK_BYTES_MIN: number = 4 * 1024;
 const BLOCK_BYTES: number = 256 * 1024;
 
@@ -26,6 +28,11 @@ export class Blocks {
     return this.#piecesLength + this.at - this.#start;
   }
 
+  /** All bytes that have not been taken are in {@link bytes}, before {@link at}. */
+  get isContiguous(): boolean {
+    return this.#piecesLength === 0;
+  }
+
   /** Makes room for `length` contiguous bytes at {@link at}. */
   reserve(length: number): void {
     if (this.bytes.length - this.at >= length) return;
@@ -36,6 +43,16 @@ export class Blocks {
     this.bytes = free ?? new Uint8Array(Math.max(size, length));
     this.at = 0;
     this.#start = 0;
+  }
+
+  /** Spreads the bytes over blocks of the usual size, which can be reused. */
+  addCopy(bytes: Uint8Array, start: number, end: number): void {
+    for (let from = start; from < end; ) {
+      if (this.at === this.bytes.length) this.reserve(Math.min(end - from, BLOCK_BYTES));
+      const to = Math.min(end, from + this.bytes.length - this.at);
+      this.at = writeBytes(this.bytes, this.at, bytes, from, to);
+      from = to;
+    }
   }
 
   /** Adds bytes that will not change, without a copy. Room that was reserved stays available. */

@@ -3,6 +3,8 @@
 import { kernelsFor } from '@slotmesh/kernels';
 
 const POLYNOMIAL = 0xedb88320;
+/** Between two turns the tables leave the CPU's cache. Up to this length, fetching all of them takes longer than using one. */
+const SHORT_BYTES_MAX = 512;
 
 /** Eight tables of 256 entries. Table k has the CRC of a byte that is followed by k zeros. */
 const TABLES = new Int32Array(8 * 256);
@@ -17,6 +19,7 @@ for (let i = 256; i < TABLES.length; i++) {
 
 /** Continues the checksum `previous` over more bytes. The result is unsigned. */
 export function crc32(previous: number, bytes: Uint8Array): number {
+  if (bytes.length <= SHORT_BYTES_MAX) return shortCrc32(previous, bytes, 0, bytes.length);
   const tables = TABLES;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const state = { high: 0, low: ~previous };
@@ -35,6 +38,17 @@ export function crc32(previous: number, bytes: Uint8Array): number {
       tables[256 + ((high >>> 16) & 0xff)] ^
       tables[high >>> 24];
   }
-  for (; at < bytes.length; at++) crc = (crc >>> 8) ^ tables[(crc ^ bytes[at]) & 0xff];
+  return shortCrc32(~crc, bytes, at, bytes.length);
+}
+
+/** The same over `bytes[start, end)`, byte by byte. */
+export function shortCrc32(
+  previous: number,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): number {
+  let crc = ~previous;
+  for (let at = start; at < end; at++) crc = (crc >>> 8) ^ TABLES[(crc ^ bytes[at]) & 0xff];
   return ~crc >>> 0;
 }

@@ -2,8 +2,9 @@
 // It names its own position and the random seed of its file, and ends with a checksum of the line. So it can be recognized
 // anywhere in a damaged file, and no value that a client has stored passes for one. Readers ignore fields that they do not know.
 
-import { latin1, writeLatin1 } from '@slotmesh/resp';
-import { crc32 } from './crc32.ts';
+import { latin1, writeBytes, writeLatin1 } from '@slotmesh/resp';
+import { latin1Bytes, writeLongCount } from '@slotmesh/resp/internal';
+import { crc32, shortCrc32 } from './crc32.ts';
 
 export const SEAL_PREFIX = '#SEAL:';
 /** With its line end. */
@@ -45,28 +46,50 @@ export interface Seal {
   readonly historyId?: string | undefined;
 }
 
-const BYTE_HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+const FIRST_FIELD = latin1Bytes(`${SEAL_PREFIX}k=`);
+const [SPACE, EQUALS, CR, LF] = latin1Bytes(' =\r\n');
 
-/** `toString(16)` is slow beyond 31 bits, and a client that awaits each write gets a seal for each. */
-const hex = (value: number): string =>
-  BYTE_HEX[value >>> 24] +
-  BYTE_HEX[(value >>> 16) & 0xff] +
-  BYTE_HEX[(value >>> 8) & 0xff] +
-  BYTE_HEX[value & 0xff];
+/** Hot path: per turn with writes, so it builds no text. Writes the line with its end, and returns the position behind it. */
+export function writeSeal(to: Uint8Array, start: number, seal: Seal): number {
+  let at = writeHex(to, writeBytes(to, start, FIRST_FIELD, 0, FIRST_FIELD.length), seal.seed);
+  at = writeField(to, at, 'p', seal.position);
+  at = writeField(to, at, 'n', seal.coveredBytes);
+  at = writeHex(to, writeName(to, at, 'c'), seal.checksum);
+  at = writeField(to, at, 's', seal.syncedBytes);
+  at = writeField(to, at, 't', seal.timeMs);
+  if (seal.mark !== undefined) at = writeField(to, at, 'm', seal.mark);
+  if (seal.previousBytes !== undefined) at = writeField(to, at, 'a', seal.previousBytes);
+  if (seal.nextSequence !== undefined) at = writeField(to, at, 'f', seal.nextSequence);
+  if (seal.offset !== undefined) {
+    at = writeField(to, at, 'o', seal.offset);
+    at = writeField(to, at, 'd', seal.streamDb ?? 0);
+  }
+  if (seal.historyId !== undefined) at = writeField(to, at, 'i', seal.historyId);
+  at = writeHex(to, writeName(to, at, 'l'), shortCrc32(seal.seed, to, start, at));
+  to[at] = CR;
+  to[at + 1] = LF;
+  return at + 2;
+}
 
-/** Writes the line with its end, and returns the position behind it. */
-export function writeSeal(to: Uint8Array, at: number, seal: Seal): number {
-  let text = `${SEAL_PREFIX}k=${hex(seal.seed)} p=${seal.position} n=${seal.coveredBytes}`;
-  text += ` c=${hex(seal.checksum)} s=${seal.syncedBytes} t=${seal.timeMs}`;
-  if (seal.mark !== undefined) text += ` m=${seal.mark}`;
-  if (seal.previousBytes !== undefined) text += ` a=${seal.previousBytes}`;
-  if (seal.nextSequence !== undefined) text += ` f=${seal.nextSequence}`;
-  if (seal.offset !== undefined) text += ` o=${seal.offset} d=${seal.streamDb}`;
-  if (seal.historyId !== undefined) text += ` i=${seal.historyId}`;
-  const end = at + text.length;
+function writeName(to: Uint8Array, at: number, letter: string): number {
+  to[at] = SPACE;
+  to[at + 1] = letter.charCodeAt(0);
+  to[at + 2] = EQUALS;
+  return at + 3;
+}
+
+function writeField(to: Uint8Array, start: number, letter: string, value: number | string): number {
+  const at = writeName(to, start, letter);
+  if (typeof value === 'number' && value >= 0) return writeLongCount(to, at, value);
+  const text = String(value);
   writeLatin1(to, at, text);
-  writeLatin1(to, end, ` l=${hex(crc32(seal.seed, to.subarray(at, end)))}\r\n`);
-  return end + LINE_CHECKSUM_BYTES;
+  return at + text.length;
+}
+
+function writeHex(to: Uint8Array, at: number, value: number): number {
+  for (let i = 0; i < 8; i++)
+    to[at + i] = '0123456789abcdef'.charCodeAt((value >>> (28 - 4 * i)) & 0xf);
+  return at + 8;
 }
 
 const LINE =

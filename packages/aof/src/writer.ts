@@ -94,7 +94,7 @@ export class AofWriter {
     const { count, buffer, starts, ends } = command;
     let length = (count + 1) * FRAMING_BYTES_MAX;
     for (let i = 0; i < count; i++) length += ends[i] - starts[i];
-    if (length > STEP_BYTES && isFinalBuffer(buffer)) {
+    if (length > COPIED_BYTES_MAX) {
       this.#largeCommand(command);
       return;
     }
@@ -113,19 +113,18 @@ export class AofWriter {
     this.addedCount++;
   }
 
-  /** Keeps views of the long arguments. A copy of 100 MB would stall the server for as long as the command has. */
+  /** Keeps views of the long arguments, if their buffer is not used again. A copy of 100 MB would stall the server for as long as the command has. */
   #largeCommand({ count, buffer, starts, ends }: Arguments): void {
     const blocks = this.#blocks;
+    const isFinal = isFinalBuffer(buffer);
     this.#text(`*${count}\r\n`);
     for (let i = 0; i < count; i++) {
       const size = ends[i] - starts[i];
-      const isCopied = size <= COPIED_BYTES_MAX;
-      blocks.reserve(FRAMING_BYTES_MAX + (isCopied ? size : 0));
+      blocks.reserve(FRAMING_BYTES_MAX);
       blocks.at = writeLine(blocks.bytes, blocks.at, DOLLAR, size);
-      if (isCopied) {
-        writeBytes(blocks.bytes, blocks.at, buffer, starts[i], ends[i]);
-        blocks.at += size;
-      } else blocks.addView(buffer.subarray(starts[i], ends[i]));
+      if (size > COPIED_BYTES_MAX && isFinal) blocks.addView(buffer.subarray(starts[i], ends[i]));
+      else blocks.addCopy(buffer, starts[i], ends[i]);
+      blocks.reserve(2);
       blocks.bytes[blocks.at++] = CR;
       blocks.bytes[blocks.at++] = LF;
     }
@@ -187,6 +186,9 @@ export class AofWriter {
     const blocks = this.#blocks;
     const isOpen = this.#isInTransaction;
     if (!isOpen) blocks.reserve(SEAL_BYTES_MAX);
+    const isPlain = !isOpen && facts.mark !== 'open' && this.#takenBytes === 0;
+    if (isPlain && blocks.isContiguous && blocks.length <= STEP_BYTES)
+      return this.#sealInPlace(facts);
     const length = isOpen ? this.#wholeBytes : blocks.length;
     const taken = blocks.take(length, this.position + length);
     const pieces = length > STEP_BYTES ? taken.flatMap(split) : taken;
@@ -218,6 +220,18 @@ export class AofWriter {
     const joined = pieces.at(-1)?.buffer === to.buffer ? (pieces.pop() as Uint8Array).length : 0;
     pieces.push(to.subarray(start - joined, end));
     return pieces;
+  }
+
+  /** The usual batch: a few whole commands, with room for the seal behind them. */
+  #sealInPlace(facts: SealFacts): Uint8Array[] {
+    const blocks = this.#blocks;
+    const { bytes, at, length } = blocks;
+    this.position += length;
+    this.sealedCount = this.addedCount;
+    const checksum = crc32(this.#seed, bytes.subarray(at - length, at));
+    blocks.at = writeSeal(bytes, at, this.#sealOf(length, checksum, facts));
+    this.position += blocks.at - at;
+    return blocks.take(blocks.length, this.position);
   }
 
   /** After {@link sealInSteps}: call this before a piece is used, with the position of its end in the file. */

@@ -1,6 +1,6 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
-export { concatBytes } from '../bytes.ts';
+export { concatBytes, writeLongCount } from '../bytes.ts';
 export { writeDouble } from '../format-double.ts';
 export { latin1Bytes } from '../latin1.ts';
 export { fieldsOf, type Info, infoOf, listOf, textOf } from '../reply-fields.ts';
