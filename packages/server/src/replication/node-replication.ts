@@ -111,6 +111,8 @@ export class NodeReplication implements ReplicationPort, Stage {
   #hasStarted = false;
   /** With durable writes: the stream waits for the next turn. */
   #isGrouping = false;
+  /** Nothing waits for room behind these bytes, so their departure needs no turn of its own. The next one reports it. */
+  #isSendingLittle = false;
   #membership: DurableReplication | null = null;
   readonly #tick = () => {
     if (!this.copies?.holdsLink) this.#input({ kind: 'tick' });
@@ -225,17 +227,19 @@ export class NodeReplication implements ReplicationPort, Stage {
       this.#parts.host.time.soon(() => this.#schedule());
       return;
     }
-    for (const [client, bytes] of this.#replicas.takeSent()) {
-      this.#input({ kind: 'sent', client, bytes });
-    }
     const { clocks, appendOnly } = this.#parts;
     const nowMs = clocks.clusterNow();
+    this.#replicas.reportSent((client, bytes) => {
+      this.#machine.step(nowMs, { kind: 'sent', client, bytes }, this.#effects);
+    });
     if (this.isLinkUp) {
       const file = appendOnly.isOn ? appendOnly : null;
       this.#machine.step(nowMs, { kind: 'fileProgress', file }, this.#effects);
     }
     this.#machine.settle(nowMs, this.#effects);
+    this.#isSendingLittle = this.#replicas.isLittle(this.#effects);
     this.#carryOut();
+    this.#isSendingLittle = false;
   }
 
   /** Carrying an effect out may cause inputs. Their effects follow those that are there already. */
@@ -527,7 +531,7 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   /** Output for a replica has left, so there is room for more. */
   replicaDrained(): void {
-    this.#schedule();
+    if (!this.#isSendingLittle) this.#schedule();
   }
 
   // ---- the link to the primary -------------------------------------------------------------------------------------

@@ -6,6 +6,8 @@ import { OutputQueue } from '../runtime/output-queue.ts';
 import type { Turn } from '../runtime/turn.ts';
 import { connectToMember, type ExpectedPeer } from '../security/peer-check.ts';
 
+const SHARED_BYTES: number = 32 * 1024;
+
 export interface PrimaryLinkListener {
   linkUp(link: number): void;
   /** `bytes` are the receiver's. */
@@ -33,6 +35,8 @@ interface OpenLink {
 export class PrimaryLink {
   readonly #parts: PrimaryLinkParts;
   #open: OpenLink | null = null;
+  #shared: Uint8Array = new Uint8Array(0);
+  #sharedUsed = 0;
 
   constructor(parts: PrimaryLinkParts) {
     this.#parts = parts;
@@ -49,7 +53,7 @@ export class PrimaryLink {
         if (link !== null) listener.linkUp(number);
       },
       onData: (chunk) => {
-        if (current() !== null) listener.linkData(number, chunk.slice());
+        if (current() !== null) listener.linkData(number, this.#copyOf(chunk));
       },
       onDrained: () => current()?.output.flush(),
       onClosed: () => {
@@ -66,6 +70,19 @@ export class PrimaryLink {
         : connectToMember(host, address, expected, handler);
     const timer = host.time.after(connectTimeoutMs(), () => connection.destroy());
     this.#open = { number, connection, output: new OutputQueue(turn, connection), timer };
+  }
+
+  /** Short chunks share a buffer, because allocating one for each would take a twentieth of a replica's time. */
+  #copyOf(chunk: Uint8Array): Uint8Array {
+    if (chunk.length > SHARED_BYTES / 4) return chunk.slice();
+    if (this.#sharedUsed + chunk.length > this.#shared.length) {
+      this.#shared = new Uint8Array(SHARED_BYTES);
+      this.#sharedUsed = 0;
+    }
+    const start = this.#sharedUsed;
+    this.#sharedUsed += chunk.length;
+    this.#shared.set(chunk, start);
+    return this.#shared.subarray(start, this.#sharedUsed);
   }
 
   send(number: number, bytes: Uint8Array): void {

@@ -2,6 +2,9 @@
 // replies. The bytes that have left are counted, because a snapshot may go on only as fast as a replica reads it.
 
 import type { Session } from '@slotmesh/commands';
+import type { ReplicationEffect } from '@slotmesh/replication/internal';
+
+const LITTLE_BYTES_MAX: number = 128 * 1024;
 
 interface ReplicaConnection {
   readonly session: Session;
@@ -70,15 +73,25 @@ export class ReplicaConnections {
   }
 
   /** For each replica to which bytes have left since the last call: how many. */
-  *takeSent(): Generator<readonly [client: number, bytes: number]> {
-    for (const [client, connection] of this.#connections) {
+  reportSent(report: (client: number, bytes: number) => void): void {
+    for (const connection of this.#connections.values()) {
       if (connection.unreported === 0) continue;
       const { session } = connection;
       const waiting = session.reply.length + session.transport.outputBytes;
       const bytes = connection.unreported - waiting;
       if (bytes <= 0) continue;
       connection.unreported -= bytes;
-      yield [client, bytes];
+      report(session.id, bytes);
     }
+  }
+
+  /** Whether these effects only send bytes, and too few to fill the window of a replica. */
+  isLittle(effects: readonly ReplicationEffect[]): boolean {
+    let bytes = 0;
+    for (const effect of effects) {
+      if (effect.kind !== 'send') return false;
+      bytes += effect.bytes.length + (this.#connections.get(effect.client)?.unreported ?? 0);
+    }
+    return bytes <= LITTLE_BYTES_MAX;
   }
 }
