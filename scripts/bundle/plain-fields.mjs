@@ -6,6 +6,8 @@
 //   the field, and checks it at each use.
 // - A field for a point in time (`expireAtMs`) first gets a fraction. V8 would store its initial 0 or -1 as a small integer. The first real time
 //   would then change the layout of the class, and discard all machine code that uses the class.
+// - A field that starts with a literal gets it twice. V8 takes a field for constant until its first change, and then discards all machine code
+//   that reads it. The first client that leaves, or the first rewrite, would cost a warm server a third of a second of compiling.
 //
 // Only bundles are rewritten: the programs and `slotmesh/testing`. The modules of the packages keep their private members.
 
@@ -66,7 +68,7 @@ function collectEdits(node, names, edits) {
     for (const member of members) {
       if (isRedundant(member, members)) edits.push({ node: member, text: '' });
       else {
-        edits.push(...fractionBefore(member, inner));
+        edits.push(...storeBefore(member, inner));
         collectEdits(member, inner, edits);
       }
     }
@@ -92,12 +94,14 @@ function isRedundant({ type, key, value, computed, static: isStatic }, members) 
 }
 
 /**
- * Declares a field for a point in time once more, with a fraction. The original declaration follows, and overwrites it.
+ * Declares a field once more: with a fraction if it is a point in time, otherwise with its literal. The original declaration follows, and overwrites it.
  * @param {any} member
  * @param {ReadonlyMap<string, string>} names
  */
-function fractionBefore({ type, key, value, computed, static: isStatic, start }, names) {
+function storeBefore({ type, key, value, computed, static: isStatic, start }, names) {
   if (type !== 'PropertyDefinition' || value === null || computed || isStatic) return [];
   const name = key.type === 'PrivateIdentifier' ? names.get(key.name) : key.name;
-  return name?.endsWith('AtMs') ? [{ node: { start, end: start }, text: `${name} = 0.5; ` }] : [];
+  const literal = value.operator === '-' ? value.argument : value;
+  const first = name?.endsWith('AtMs') ? '0.5' : literal?.type === 'Literal' && literal.raw;
+  return name && first ? [{ node: { start, end: start }, text: `${name} = ${first}; ` }] : [];
 }

@@ -44,11 +44,19 @@ test('a chunk in a function keeps its imports and exports', async () => {
 test('only fields that the constructor always assigns lose their declarations', () => {
   const body = 'this.a = 1; if (x) this.b = 1; this.c = 1; x.d = 1; this[e] = 1;';
   expect(withPlainFields(`class A { a;#a; b; c = 0; d; e; constructor(x) { ${body} } }`)).toBe(
-    `class A { A$a; b; c = 0; d; e; constructor(x) { ${body} } }`,
+    `class A { A$a; b; c = 0; c = 0; d; e; constructor(x) { ${body} } }`,
   );
 });
 
 test('a field for a point in time holds a fraction before its own value', () => {
   const rewritten = withPlainFields('class A { #dueAtMs = -1; timeoutMs = 0; }');
-  expect(rewritten).toBe('class A { A$dueAtMs = 0.5; A$dueAtMs = -1; timeoutMs = 0; }');
+  expect(rewritten).toBe(
+    'class A { A$dueAtMs = 0.5; A$dueAtMs = -1; timeoutMs = 0; timeoutMs = 0; }',
+  );
+});
+
+test('a field with a literal is stored twice, and an expression runs once', () => {
+  expect(withPlainFields('class A { a = false; b = -1; c = f(); d = 2 - f(); }')).toBe(
+    'class A { a = false; a = false; b = 1; b = -1; c = f(); d = 2 - f(); }',
+  );
 });

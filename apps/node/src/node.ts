@@ -13,7 +13,7 @@ import { descriptorsMax, limitClients } from './host/descriptors.ts';
 import { HttpPort } from './host/http-port.ts';
 import { NodeHost } from './host/node-host.ts';
 import { banner } from './process/banner.ts';
-import { noteCommands } from './process/engine.ts';
+import { noteWork } from './process/engine.ts';
 import { VERSION } from './process/version.ts';
 
 /** The options of a shutdown. */
@@ -167,8 +167,11 @@ export class Node {
     await started;
     // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
     await new Promise((resolve) => process.nextTick(resolve));
-    const { heartbeat, processor } = this.#server;
-    heartbeat.add('tuning the compiler', () => noteCommands(processor.stats.commandsProcessed));
+    const { heartbeat, processor, keyspace } = this.#server;
+    heartbeat.add('tuning the compiler', () => {
+      const hasData = keyspace.databases.some(({ size }) => size > 0);
+      noteWork(processor.stats.commandsProcessed, hasData || processor.availability.isLoading);
+    });
     this.#announceReady();
   }
 

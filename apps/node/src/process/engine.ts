@@ -35,6 +35,12 @@ const COMPILER_FLAGS = [
 ];
 
 /**
+ * A node without data and clients only gossips, which gains little from inlining. But while a cluster forms, the compiler would take
+ * as much CPU time as the node itself.
+ */
+const EMPTY_NODE_FLAGS = ['--max-inlined-bytecode-size=30'];
+
+/**
  * Node.js 20 has no mid-tier compiler, so code is slow until it is fully optimized. At the load of an application that takes minutes for
  * most commands. A quarter of the default budget shortens the wait. Later versions of V8 do not have this flag.
  */
@@ -49,13 +55,17 @@ const BUSY_COMMANDS = 1000;
 const LOADING_FLAGS = ['--semi-space-growth-factor=1', '--optimize-for-size'];
 const LOADED_FLAGS = ['--semi-space-growth-factor=2', '--no-optimize-for-size'];
 
-/** Stays false in a program that only imports a node: V8's flags belong to that program. */
-let awaitsCommands = false;
+/** What a running node sets when it is empty, has data, and is busy. It never goes back. */
+const STAGES = [EMPTY_NODE_FLAGS, COMPILER_FLAGS, EARLY_OPTIMIZATION_FLAGS];
+let nextStage = 0;
+
+/** Stays like this in a program that only imports a node: V8's flags belong to that program. */
+let setFlags: (flags: readonly string[]) => void = () => undefined;
 
 /** Loads the program and sets the flags. Skips flags that this V8 does not have: the server is correct with the defaults too. */
 export async function loadTuned<Program>(load: () => Promise<Program>): Promise<Program> {
   const listed = Number.parseInt(process.versions.v8, 10) > V8_MAJOR_KNOWN ? listFlags() : null;
-  const setFlags = (flags: readonly string[]): void => {
+  setFlags = (flags) => {
     for (const flag of flags) {
       const name = flag.replace(/^--(no-)?|=.*/g, '');
       if (listed === null || listed.includes(`\n  --${name} `)) setFlagsFromString(flag);
@@ -64,15 +74,13 @@ export async function loadTuned<Program>(load: () => Promise<Program>): Promise<
   setFlags([...LOADING_FLAGS, ...COMPILER_FLAGS]);
   const program = await load();
   setFlags([...LOADED_FLAGS, ...COLLECTOR_FLAGS]);
-  awaitsCommands = true;
   return program;
 }
 
 /** To be called regularly with the number of commands that the node has run. */
-export function noteCommands(count: number): void {
-  if (!awaitsCommands || count < BUSY_COMMANDS) return;
-  awaitsCommands = false;
-  for (const flag of EARLY_OPTIMIZATION_FLAGS) setFlagsFromString(flag);
+export function noteWork(commands: number, hasData: boolean): void {
+  const stage = commands >= BUSY_COMMANDS ? 2 : Number(hasData);
+  while (nextStage <= stage) setFlags(STAGES[nextStage++]);
 }
 
 /** The help text of V8, which names each flag at the start of a line. Empty if it is unavailable. */
