@@ -10,6 +10,9 @@ RUN --mount=type=bind,target=/context \
 COPY deploy/slotmesh.conf /etc/slotmesh/
 COPY deploy/slotmesh-container /usr/local/bin/
 
+# glibc then returns large buffers to the OS, which lowers the peak of memory: see docs/deployment.md.
+ENV MALLOC_MMAP_THRESHOLD_=131072
+
 # The user `node`. Kubernetes needs the number to check runAsNonRoot.
 USER 1000:1000
 VOLUME /var/lib/slotmesh

@@ -7,6 +7,8 @@ const FIRST_BYTES = 256;
 const FIRST_ARGUMENTS = 8;
 /** Memory beyond this is given up with the next command. */
 const KEPT_BYTES_MAX = 64 * 1024;
+/** Room behind a long argument, so that the options that follow it do not double the buffer. */
+const SPARE_BYTES = 64;
 
 /** Strings have many inner classes, and V8 would look the method up for each character. */
 const { charCodeAt } = String.prototype;
@@ -17,6 +19,11 @@ export class CommandBuffer implements Arguments {
   starts: Int32Array = new Int32Array(FIRST_ARGUMENTS);
   ends: Int32Array = new Int32Array(FIRST_ARGUMENTS);
   #length = 0;
+  readonly #keptBytesMax: number;
+
+  constructor(keptBytesMax: number = KEPT_BYTES_MAX) {
+    this.#keptBytesMax = keptBytesMax;
+  }
 
   /** Bytes of all arguments. */
   get length(): number {
@@ -29,7 +36,7 @@ export class CommandBuffer implements Arguments {
   }
 
   clear(): this {
-    if (this.buffer.length > KEPT_BYTES_MAX) this.buffer = new Uint8Array(FIRST_BYTES);
+    if (this.buffer.length > this.#keptBytesMax) this.buffer = new Uint8Array(FIRST_BYTES);
     this.count = 0;
     this.#length = 0;
     return this;
@@ -90,7 +97,7 @@ export class CommandBuffer implements Arguments {
     const start = this.#length;
     const end = start + length;
     if (end > this.buffer.length) {
-      const longer = new Uint8Array(Math.max(end, this.buffer.length * 2));
+      const longer = new Uint8Array(Math.max(end + SPARE_BYTES, this.buffer.length * 2));
       longer.set(this.buffer.subarray(0, start));
       this.buffer = longer;
     }

@@ -21,6 +21,9 @@ import type { Settings } from '../services/settings.ts';
 import type { ServerStats } from '../services/statistics/stats.ts';
 import type { Session } from '../sessions/session.ts';
 
+/** SET with an expiry is rewritten with its whole value. The buffer for that is kept up to this size, or each would leave garbage. */
+const REPLACEMENT_BYTES_MAX: number = 4 * 1024 * 1024;
+
 export { KeyEventClass };
 
 /** Carries a command out and writes exactly one reply. */
@@ -86,7 +89,7 @@ export class DataContext {
   failed = false;
   /** Replicas get {@link replacement} instead of the command. */
   isReplaced = false;
-  readonly replacement: CommandBuffer = new CommandBuffer();
+  readonly replacement: CommandBuffer = new CommandBuffer(REPLACEMENT_BYTES_MAX);
 
   constructor(server: ContextParts, isInner: boolean) {
     this.server = server;

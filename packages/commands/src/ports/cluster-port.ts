@@ -50,7 +50,7 @@ export interface ClusterEvents {
 /** How a primary treats clients while it cannot serve, and may have a successor that it does not know of. */
 export interface CutOffPort {
   readonly isCutOff: boolean;
-  /** This primary has durable writes, and its start takes so long that its keepers replace it. */
+  /** This primary has durable writes and is still starting. Its keepers may have elected a replica meanwhile. */
   readonly isStuckInStart: boolean;
   /** A command has got CLUSTERDOWN. */
   noteRefusal(): void;

@@ -12,6 +12,9 @@ const SAMPLE_BYTES: number = 1024 * 1024;
 /** LZF adds a byte to 32 that it cannot compress, and needs a few spare ones. */
 const PACKED_SLICE_BYTES_MAX: number = SLICE_BYTES + SLICE_BYTES / 32 + 64;
 
+/** Shared by all strings: no slice stays in it across a yield. */
+let scratch: Uint8Array | null = null;
+
 /** A string that is read part by part. */
 export interface RdbLongString {
   readonly length: number;
@@ -22,7 +25,7 @@ export interface RdbLongString {
 /** Yields after each slice. Returns the compressed slices, or null if the string is to be written uncompressed. */
 export function* compressSlices(string: RdbLongString): Generator<void, Uint8Array[] | null> {
   const compressor = new LzfCompressor();
-  const scratch = new Uint8Array(PACKED_SLICE_BYTES_MAX);
+  scratch ??= new Uint8Array(PACKED_SLICE_BYTES_MAX);
   const slices: Uint8Array[] = [];
   let packedBytes = 0;
   for (let start = 0; start < string.length; start += SLICE_BYTES) {
