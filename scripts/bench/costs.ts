@@ -54,9 +54,18 @@ export function threadMicroseconds(pid: number, thread: number): number {
 
 /** Resident memory of a process, bytes; NaN where the system does not tell. */
 export function residentBytes(pid: number): number {
+  return bytesInStatus(pid, /^VmRSS:\s+(\d+) kB/m);
+}
+
+/** The most that it has had so far. */
+export function peakResidentBytes(pid: number): number {
+  return bytesInStatus(pid, /^VmHWM:\s+(\d+) kB/m);
+}
+
+function bytesInStatus(pid: number, field: RegExp): number {
   if (process.platform !== 'linux') return Number.NaN;
   const status = readFileSync(`/proc/${pid}/status`, 'latin1');
-  return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]) * 1024;
+  return Number(field.exec(status)?.[1]) * 1024;
 }
 
 export function sumOver(processes: Processes, cost: (pid: number) => number): number {

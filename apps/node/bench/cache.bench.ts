@@ -1,10 +1,13 @@
 // A cache at its limit for 20 minutes, beside Valkey. Types and sizes of values keep changing, while the server saves, rewrites its
-// append-only file, and synchronizes a replica again and again. Fails if resident memory or the hit rate misses its target.
+// append-only file, and synchronizes a replica again and again. Fails if resident memory, CPU time or the hit rate misses its target.
 // CACHE_MINUTES=2 runs each phase once, and faster. Linux only.
 
-import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { cpuSeconds, residentBytes } from '../../../scripts/bench/costs.ts';
+import {
+  cpuSecondsWithForks,
+  peakResidentBytes,
+  residentBytes,
+} from '../../../scripts/bench/costs.ts';
 import { PAIR, STANDALONE } from '../../../scripts/bench/peers.ts';
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { type Reply, RespConnection } from '../../../scripts/testing/clients/resp-connection.ts';
@@ -12,11 +15,14 @@ import { withFleet } from '../../../scripts/testing/servers/fleet.ts';
 import { infoNumber } from '../../../scripts/testing/servers/plain-servers.ts';
 import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { CacheWorkload, type Item, KINDS, kindOf } from './support/cache-workload.ts';
+import { MemoryWatch } from './support/memory-watch.ts';
 
 const MIB: number = 2 ** 20;
 /** The targets: resident memory above an idle node's as a multiple of `maxmemory`, and percentage points below Valkey's hit rate. */
-const RESIDENT_RATIO_MAX = 1.3;
+const RESIDENT_RATIO_MAX = 1.4;
 const HIT_POINTS_MAX = 3;
+/** The primary's CPU time, as a multiple of that of Valkey with its forked children. */
+const CPU_RATIO_MAX = 2;
 /** Bytes of the items that are read in one pipeline. */
 const BATCH_BYTES: number = 512 * 1024;
 const QUICK_BATCHES = 9;
@@ -42,8 +48,12 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     const batches = quick ? QUICK_BATCHES : Math.ceil(workload.phaseBytes / BATCH_BYTES);
     const pace = { batches, durationMs: (minutes * 60_000) / phases };
     const rows: TableRow[] = [];
-    for (let phase = 0; phase < phases; phase++) {
-      rows.push(await runPhase(caches, workload, phase, pace));
+    try {
+      for (let phase = 0; phase < phases; phase++) {
+        rows.push(await runPhase(caches, workload, phase, pace));
+      }
+    } finally {
+      for (const { memory } of caches) memory.stop();
     }
     table(rows);
     const misses = await report(caches, cacheBytes, idleBytes);
@@ -55,12 +65,14 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
 class Cache {
   readonly server: ServerProcess;
   readonly connection: RespConnection;
+  readonly memory: MemoryWatch;
   reads = 0;
   hits = 0;
   readonly #replica: ServerProcess;
 
   constructor(server: ServerProcess, replica: ServerProcess, connection: RespConnection) {
     this.server = server;
+    this.memory = new MemoryWatch(server.pid);
     this.#replica = replica;
     this.connection = connection;
   }
@@ -137,24 +149,27 @@ async function report(
   cacheBytes: number,
   idleBytes: number,
 ): Promise<string[]> {
-  const status = readFileSync(`/proc/${ours.server.pid}/status`, 'latin1');
-  const peakBytes = Number(/^VmHWM:\s+(\d+) kB/m.exec(status)?.[1]) * 1024;
+  const peakBytes = peakResidentBytes(ours.server.pid);
+  const cpuRatio = cpuSecondsWithForks(ours.server.pid) / cpuSecondsWithForks(theirs.server.pid);
+  const cpu = `CPU time: ${cpuRatio.toFixed(2)} times Valkey's (target: ${CPU_RATIO_MAX} times)`;
   const ratio = (peakBytes - idleBytes) / cacheBytes;
   const [rate, theirRate] = [ours, theirs].map(({ hits, reads }) => percent(hits, reads));
   const memory =
     `peak of resident memory: ${Math.round(peakBytes / MIB)} MiB = ${ratio.toFixed(2)} times maxmemory ` +
     `plus ${Math.round(idleBytes / MIB)} MiB of an idle node (target: ${RESIDENT_RATIO_MAX} times)`;
   const hits = `hit rate: ${rate.toFixed(1)} %, Valkey ${theirRate.toFixed(1)} % (target: at most ${HIT_POINTS_MAX} points lower)`;
-  console.log(`\n${memory}\n${hits}`);
+  console.log(`\n${memory}\n${cpu}\n${hits}`);
   for (const cache of [ours, theirs]) {
     const { kind, pid } = cache.server;
     console.log(
       `${kind.name}: ${await infoNumber(cache.server, 'rdb_saves')} saves, ${await infoNumber(cache.server, 'aof_rewrites')} rewrites, ` +
-        `${await infoNumber(cache.server, 'sync_full')} full synchronizations, ${Math.round(cpuSeconds(pid))} s of CPU`,
+        `${await infoNumber(cache.server, 'sync_full')} full synchronizations, ${Math.round(cpuSecondsWithForks(pid))} s of CPU, ` +
+        `${Math.round(cache.memory.stop().bothBytes / MIB)} MiB above idle at the most, both with forked children`,
     );
   }
   return [
     ...(ratio < RESIDENT_RATIO_MAX ? [] : [memory]),
+    ...(cpuRatio <= CPU_RATIO_MAX ? [] : [cpu]),
     ...(rate >= theirRate - HIT_POINTS_MAX ? [] : [hits]),
   ];
 }

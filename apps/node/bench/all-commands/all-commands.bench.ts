@@ -8,7 +8,7 @@ import { slotmeshNode } from '../../../../scripts/testing/servers/server-process
 import { Client } from '../growth/client.ts';
 import { commandsOf } from './coverage.ts';
 import { compare, measureRow, type Result } from './measure.ts';
-import { partsOf, send } from './row.ts';
+import { partsOf, store } from './row.ts';
 import { STAGES, type Stage } from './stages.ts';
 import { WORKLOADS } from './workloads.ts';
 
@@ -26,13 +26,19 @@ export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
     await withStage(stage, async (pair) => {
       for (const row of rows) {
         await measure(row, pair, quick).then(
-          (result) => lines.push({ row, peer: stage.peer.name, ...result }),
+          (result) => lines.push({ row, peer: stage.peer?.name ?? '', ...result }),
           (error) => failures.push(`${row}: ${error}`),
         );
       }
     });
   }
-  if (lines.length > 0) print(lines);
+  const compared = lines.filter(({ peer }) => peer !== '');
+  const alone = lines.filter(({ peer }) => peer === '');
+  if (compared.length > 0) print(compared);
+  if (alone.length > 0)
+    table(
+      alone.map(({ oursUs, row }) => ({ ours: formatNs(oursUs * 1000), 'without a peer': row })),
+    );
   if (failures.length > 0) throw new Error(`these rows have failed:\n${failures.join('\n')}`);
   if (lines.length === 0) console.log(`no row matches ${only.join(', ')}`);
 }
@@ -50,11 +56,11 @@ function chosenRows({ groups }: Stage, only: readonly string[]): string[] {
 }
 
 function withStage(stage: Stage, work: (pair: Servers) => Promise<void>): Promise<void> {
-  const kinds = [slotmeshNode, stage.peer];
+  const kinds = stage.peer === null ? [slotmeshNode] : [slotmeshNode, stage.peer];
   const fillAndWork = async (pair: Servers): Promise<void> => {
     for (const { port } of pair) {
       await Client.with(port, async (client) => {
-        for (const [text, count] of stage.data) await send(client, text, count);
+        for (const [text, count] of stage.data) await store(client, text, count);
       });
     }
     await work(pair);

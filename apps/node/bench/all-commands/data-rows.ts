@@ -47,9 +47,9 @@ export const STRINGS = rowsOf(`
   LCS string:1000 string:1000
   INCR counter
   DECR counter
-  INCRBY counter 1000
-  DECRBY counter 1000
-  INCRBYFLOAT price 0.37
+  INCRBY counter $r%1000
+  DECRBY counter $r%1000
+  INCRBYFLOAT price 0.$r%100
   SETBIT bits:$b $r%$b 1
   GETBIT bits:$b $r%$b
   BITCOUNT bits:$b
@@ -193,7 +193,7 @@ export const SORTED_SETS = rowsOf(`
   GEORADIUS_RO places:$n 13.5 52.5 30 km WITHCOORD
   GEORADIUSBYMEMBER places:$n m7 30 km ASC
   GEORADIUSBYMEMBER_RO places:$n m7 30 km WITHDIST
-  GEOSEARCH places:$n FROMLONLAT 13.5 52.5 BYRADIUS 30 km ASC COUNT 20 WITHDIST
+  GEOSEARCH places:$n FROMLONLAT 13.5$r%100 52.5 BYRADIUS 30 km ASC COUNT 20 WITHDIST
   GEOSEARCHSTORE out places:$n FROMMEMBER m7 BYBOX 50 50 km`);
 
 export const STREAMS = rowsOf(`
@@ -232,21 +232,21 @@ export const KEYS = rowsOf(`
   TYPE key:$r%5000
   DBSIZE
   RANDOMKEY
-  KEYS *:777*
+  KEYS *:7$r%10$r%7*
   KEYS *
   SCAN 0 COUNT $n
-  SCAN 0 MATCH key:*7 COUNT 1000
+  SCAN 0 MATCH key:*$r%10 COUNT 1000
   RENAME string:$b renamed; RENAME renamed string:$b
   RENAMENX hash:$n renamed; RENAMENX renamed hash:$n
   COPY string:$b $k
-  COPY list:$n $k
-  COPY zset:$n $k
-  COPY queue:$n $k
+  COPY list:$n $k; LSET $k $r%$n new
+  COPY zset:$n $k; ZADD $k $r%$n new
+  COPY queue:$n $k; XADD $k * a $r
   MOVE hash:$n 1; SELECT 1; MOVE hash:$n 0; SELECT 0
   SWAPDB 1 2
   SELECT 1; MSET {key:$i $i}x$n; FLUSHDB; SELECT 0
   OBJECT ENCODING hash:$n
-  OBJECT IDLETIME key:1
+  OBJECT IDLETIME key:$r%5000
   OBJECT REFCOUNT hash:16
   MEMORY USAGE hash:$n
   SORT numbers:$n

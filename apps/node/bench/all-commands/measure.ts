@@ -21,7 +21,11 @@ const QUIET_TURNS = 6;
 const WARM_UP_TURNS_MAX = 40;
 const SETTLING_MS_MAX = 500;
 
-/** Medians of the CPU time per repetition, and of its ratio within a round. */
+/** Both servers begin their background work at a timer, ten times a second. */
+const DEFERRED_MS = 110;
+const IDLE_SAMPLE_MS = 1000;
+
+/** The CPU time of all rounds per repetition. Without a peer, its time and the ratio are NaN. */
 export interface Result {
   readonly oursUs: number;
   readonly theirsUs: number;
@@ -33,7 +37,45 @@ export type Turn = () => Promise<number>;
 
 export async function compare(turns: readonly Turn[], rounds: number): Promise<Result> {
   const results = await takeTurns(turns, { rounds }, (turn) => turn());
-  return { oursUs: results.median(0), theirsUs: results.median(1), ratio: results.ratio() };
+  return resultOf(results.samples.map((all) => all.reduce((sum, us) => sum + us) / rounds));
+}
+
+function resultOf([oursUs, theirsUs = Number.NaN]: readonly number[]): Result {
+  return { oursUs, theirsUs, ratio: oursUs / theirsUs };
+}
+
+/** Adds what the servers do between their turns and after them, beyond the cost of being idle: they collect garbage and free memory. */
+async function compareWithDeferred(
+  pair: Servers,
+  turns: readonly Turn[],
+  count: number,
+): Promise<Result> {
+  const rates = await Promise.all(pair.map(idleRateOf));
+  // What the warm-up has deferred does not count.
+  await delay(DEFERRED_MS);
+  const busyUs = (i: number): number => cpuMicroseconds(pair[i].pid) - rates[i] * performance.now();
+  const counted = pair.map((_, i) => busyUs(i));
+  const watched = turns.map((turn, i) => async () => {
+    const before = busyUs(i);
+    const us = await turn();
+    await delay(1);
+    counted[i] += busyUs(i) - before;
+    return us;
+  });
+  const { oursUs, theirsUs } = await compare(watched, ROUNDS);
+  await delay(DEFERRED_MS);
+  const deferredUs = pair.map((_, i) => Math.max(0, busyUs(i) - counted[i]) / ROUNDS / count);
+  return resultOf(deferredUs.map((us, i) => us + [oursUs, theirsUs][i]));
+}
+
+const idleRates = new WeakMap<ServerProcess, number>();
+
+/** Microseconds of CPU time per millisecond. It is measured once for each server. */
+async function idleRateOf(server: ServerProcess): Promise<number> {
+  const rate =
+    idleRates.get(server) ?? (await cpuOf(server, () => delay(IDLE_SAMPLE_MS))) / IDLE_SAMPLE_MS;
+  idleRates.set(server, rate);
+  return rate;
 }
 
 /** The CPU time that all threads of a server take during `work`, in microseconds. */
@@ -59,13 +101,14 @@ export async function measureRow(row: string, pair: Servers, quick: boolean): Pr
       const ours = await threadsOf(pair[0], turns[0]);
       quiet = ours.othersUs < ours.mainUs / 10 ? quiet + 1 : 0;
       if (ours.mainUs > TURN_US / 2) continue;
-      const slowerUs = Math.max(ours.mainUs, (await threadsOf(pair[1], turns[1])).mainUs);
+      const theirs = pair.length > 1 ? await threadsOf(pair[1], turns[1]) : ours;
+      const slowerUs = Math.max(ours.mainUs, theirs.mainUs);
       if (slowerUs > TURN_US / 2) continue;
       count = Math.floor((count * TURN_US) / Math.max(slowerUs, TURN_US / PIPELINE_MAX));
       turns = await turnsOf(count);
       quiet = 0;
     }
-    return await compare(turns, ROUNDS);
+    return await compareWithDeferred(pair, turns, count);
   } finally {
     for (const client of clients) client.close();
   }
@@ -98,13 +141,17 @@ async function turnOf(
   client: Client,
 ): Promise<Turn> {
   const { setup, measured } = partsOf(row);
-  const before = (await encoderOf(setup, client))(0, count);
-  const after = (await encoderOf(row.includes('$k') ? 'DEL $k' : '', client))(0, count);
+  const prepare = await encoderOf(setup, client);
+  const cleanUp = await encoderOf(row.includes('$k') ? 'DEL $k' : '', client);
   const encode = await encoderOf(measured, client);
   const pipeline = Math.min(PIPELINE_MAX, Math.ceil(count / ROUND_TRIPS));
-  const batches: Requests[] = [];
-  for (let i = 0; i < count; i += pipeline) batches.push(encode(i, Math.min(pipeline, count - i)));
+  let first = 0;
   return async () => {
+    const [before, after] = [prepare(first, count), cleanUp(first, count)];
+    const batches: Requests[] = [];
+    for (let i = 0; i < count; i += pipeline)
+      batches.push(encode(first + i, Math.min(pipeline, count - i)));
+    first += count;
     if (before.count > 0) await client.send(before);
     const us = await cpuOf(server, async () => {
       for (const batch of batches) {

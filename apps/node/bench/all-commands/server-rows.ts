@@ -9,15 +9,15 @@ export const SCRIPTS = rowsOf(`
   EVALSHA_RO $(SCRIPT LOAD $sum) 0 {$i}x$n
   SCRIPT EXISTS $(SCRIPT LOAD $script)
   SCRIPT SHOW $(SCRIPT LOAD $script)
-  SCRIPT LOAD $script
-  SCRIPT FLUSH; EVAL $script 1 string:16
+  SCRIPT LOAD $other
+  SCRIPT FLUSH; EVAL $other 1 string:16
   FCALL get 1 string:$b
   FCALL_RO get 1 string:$b
   FUNCTION LOAD REPLACE $library
   FUNCTION DELETE bench; FUNCTION LOAD $library
   FUNCTION FLUSH; FUNCTION LOAD $library
   FUNCTION DUMP
-  FUNCTION RESTORE $(FUNCTION DUMP) REPLACE
+  FUNCTION LOAD REPLACE $library; FUNCTION RESTORE $(FUNCTION DUMP) REPLACE
   FUNCTION LIST
   FUNCTION STATS`);
 
@@ -25,8 +25,8 @@ export const CONNECTIONS = rowsOf(`
   MULTI; {INCR counter;}x$n EXEC
   MULTI; {INCR counter;}x$n DISCARD
   WATCH {key:$i}x$n; UNWATCH
-  PUBLISH channel $v$b
-  SPUBLISH channel $v$b
+  PUBLISH channel$r%16 $v$b
+  SPUBLISH channel$r%16 $v$b
   {SUBSCRIBE c$i;}x$n {UNSUBSCRIBE c$i;}x$n PING
   {PSUBSCRIBE c$i*;}x$n {PUNSUBSCRIBE c$i*;}x$n PING
   {SSUBSCRIBE c$i;}x$n {SUNSUBSCRIBE c$i;}x$n PING
@@ -44,9 +44,9 @@ export const CONNECTIONS = rowsOf(`
   CLIENT ID
   CLIENT INFO
   CLIENT LIST
-  CLIENT SETNAME app
+  CLIENT SETNAME app$r
   CLIENT SETNAME app => CLIENT GETNAME
-  CLIENT SETINFO LIB-NAME bench
+  CLIENT SETINFO LIB-NAME bench$r
   CLIENT CAPA redirect
   CLIENT IMPORT-SOURCE OFF
   CLIENT NO-EVICT OFF
@@ -78,7 +78,7 @@ export const SERVER = rowsOf(`
   COMMAND GETKEYSANDFLAGS MGET {key:$i}x$n
   CONFIG GET maxmemory
   CONFIG GET *
-  CONFIG SET maxmemory-samples 5
+  CONFIG SET maxmemory-samples 1$r%10
   MODULE LIST
   ACL WHOAMI
   ACL CAT
@@ -86,8 +86,8 @@ export const SERVER = rowsOf(`
   ACL USERS
   ACL LIST
   ACL GETUSER app
-  ACL SETUSER guest on >secret ~key:* +@read; ACL DELUSER guest
-  ACL DRYRUN app GET key:1
+  ACL SETUSER guest$r on >secret$r ~key$r:* +@read; ACL DELUSER guest$r
+  ACL DRYRUN app GET key:$r
   ACL GENPASS
   ACL LOG
   SLOWLOG RESET

@@ -13,16 +13,23 @@ import {
   STREAMS,
   STRINGS,
 } from './data-rows.ts';
+import { BLOOM_DATA, BLOOM_ROWS, JSON_DATA, JSON_ROWS } from './module-rows.ts';
 import { CLUSTER, CONNECTIONS, OF_EMPTY_SERVER, SCRIPTS, SERVER } from './server-rows.ts';
 import { WORKLOADS } from './workloads.ts';
 
 /** Rows that share one process of each server. */
 export interface Stage {
-  readonly peer: ServerKind;
+  /** Null: the rows have no ratio. */
+  readonly peer: ServerKind | null;
   readonly isCluster?: boolean;
   readonly data: typeof DATA;
   /** The rows by a name that chooses all of them. */
   readonly groups: Readonly<Record<string, readonly string[]>>;
+}
+
+/** The peers have JSON and Bloom filters only with a module, whose path is in an environment variable. */
+function withModule(peer: ServerKind, path: string | undefined): ServerKind | null {
+  return path ? { ...peer, directives: ['--loadmodule', path] } : null;
 }
 
 export const STAGES: readonly Stage[] = [
@@ -43,6 +50,16 @@ export const STAGES: readonly Stage[] = [
     },
   },
   { peer: REDIS_8, data: DATA, groups: { redis: OF_REDIS } },
+  {
+    peer: withModule(VALKEY_9, process.env.SLOTMESH_BENCH_JSON_MODULE),
+    data: JSON_DATA,
+    groups: { json: JSON_ROWS },
+  },
+  {
+    peer: withModule(REDIS_8, process.env.REDISBLOOM),
+    data: BLOOM_DATA,
+    groups: { bloom: BLOOM_ROWS },
+  },
   { peer: VALKEY_9, isCluster: true, data: [['SET {g}$r v', 5000]], groups: { cluster: CLUSTER } },
   {
     peer: VALKEY_9,

@@ -1,7 +1,7 @@
 // The memory of a server while it does something: its own resident memory, and what the processes that it has forked hold
 // alone, which is what copy on write and their buffers cost. Linux only; elsewhere it is NaN.
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { residentBytes } from '../../../../scripts/bench/costs.ts';
 
 export interface MemoryPeak {
@@ -44,14 +44,27 @@ export class MemoryWatch {
   }
 }
 
-/** Null where the system does not tell: not every Linux is built to. */
+/** Null on other systems. Not every Linux lists the children of a process, so all processes are asked for their parent. */
 function childrenOf(pid: number): number[] | null {
+  if (process.platform !== 'linux') return null;
+  return readdirSync('/proc')
+    .map(Number)
+    .filter((other) => other > 0 && parentOf(other) === pid);
+}
+
+const parents = new Map<number, number>();
+
+function parentOf(pid: number): number | undefined {
   try {
-    const text = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').trim();
-    return text === '' ? [] : text.split(' ').map(Number);
+    if (!parents.has(pid))
+      parents.set(
+        pid,
+        Number(/^PPid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]),
+      );
   } catch {
-    return null;
+    // It has just ended.
   }
+  return parents.get(pid);
 }
 
 /** Zero for a process that has just ended. */

@@ -8,6 +8,7 @@ import { quickOutput } from '../../../../scripts/testing/quick-output.ts';
 import { run as appendOnly } from '../../bench/append-only.bench.ts';
 import { run as bloom } from '../../bench/bloom.bench.ts';
 import { run as cache } from '../../bench/cache.bench.ts';
+import { run as deployed } from '../../bench/deployed/deployed.bench.ts';
 import { run as durable } from '../../bench/durable.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
@@ -62,6 +63,16 @@ describeWithNewerServers('the benchmark of TLS', () => {
   it('prints a row per transport and pipeline', async () => {
     expect((await quickOutput(tls)).match(/^(TLS|plain) +(1|16) .*x$/gm)).toHaveLength(4);
   });
+}, [VALKEY_9]);
+
+describeWithNewerServers('the benchmark of a deployed shard', () => {
+  it.each(['cache', 'streams', 'durable', 'tls', 'proxy'])(
+    'runs %s on both servers',
+    async (work) => {
+      const lines = await quickOutput(deployed, [work]);
+      expect(lines.match(new RegExp(`^${work} .*x$`, 'gm'))).toHaveLength(2);
+    },
+  );
 }, [VALKEY_9]);
 
 describeWithNewerServers('the headline benchmark', () => {
