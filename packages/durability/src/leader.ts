@@ -40,7 +40,7 @@ export class Leader {
   #ownFirstUntilMs: Millis = Number.NEGATIVE_INFINITY;
   #leadsSinceMs: Millis = Number.NEGATIVE_INFINITY;
   #probedMs: Millis = Number.NEGATIVE_INFINITY;
-  /** This record has the best keepers. The choice looks at all nodes, so it is repeated only after the next tick. */
+  /** This record has the best keepers. The choice looks at all nodes, so it is repeated only after a tick or an answer. */
   #wellKept: ShardRecord | null = null;
 
   constructor(context: Context, first: ShardRecord) {
@@ -80,6 +80,7 @@ export class Leader {
   }
 
   onAnswer(from: string, answer: Register): void {
+    this.#wellKept = null;
     this.#rollCall.onAnswer(from);
     if (answer.promisedTerm > this.term) this.isDeposed = true;
     if (answer.accepted.term === this.term) this.#answers.set(from, answer);

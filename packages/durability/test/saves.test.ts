@@ -42,3 +42,15 @@ it('saves at once if an answer waits for it', () => {
   c.receive('x', { kind: 'ask', chosen: other(100), term: 0 });
   expect(saves(c)).toBe(1);
 });
+
+it('sends each node only the new record when it turns the mode on', () => {
+  const c = node();
+  for (let slot = 100; slot < 150; slot++) c.learn(other(slot));
+  c.facts.reachableNodes = () => ['x', 'y'];
+  c.machine.begin('new');
+  c.wait(100);
+  expect(c.sent('tell').map(({ to, chosen }) => `${to} ${chosen.shard}`)).toEqual([
+    'x new',
+    'y new',
+  ]);
+});

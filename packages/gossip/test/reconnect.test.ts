@@ -1,5 +1,7 @@
+import { MessageFlag } from '@slotmesh/cluster-bus';
+import { SlotSet } from '@slotmesh/crc16-slots';
 import { expect, it } from 'vitest';
-import { Bench, id, OPTIONS } from './support.ts';
+import { Bench, connect, id, OPTIONS, ping, sent } from './support.ts';
 
 it('connects to an unreachable node with pauses that grow to a second', () => {
   const bench = new Bench();
@@ -27,4 +29,22 @@ it('gives a connection half a node timeout to open, so that the next one comes b
   const later = bench.run(OPTIONS.nodeTimeoutMs / 2 + 200);
   expect(later.map(({ kind }) => kind)).toContain('connect');
   expect(bench.topology.isPfail(node)).toBe(false);
+});
+
+it('asks a voter whose token is missing with growing pauses, although the lease lacks its answer', () => {
+  const bench = new Bench({ lease: true, nodeTimeoutMs: 15_000, noRandomPing: true });
+  const address = { host: '10.0.0.9', port: 7000, altPort: 0, busPort: 17000 };
+  const node = bench.topology.addNode({ id: id('a'), address, createdMs: bench.nowMs });
+  bench.topology.assignSlots(SlotSet.ALL, node);
+  const link = connect(bench);
+  const messageFlags = MessageFlag.linkProofs | MessageFlag.uncounted;
+  const answer = () => bench.message(link, ping('pong', 'a', { slots: SlotSet.ALL, messageFlags }));
+  answer();
+  const askedMs: number[] = [];
+  for (let ms = 100; ms <= 10_000; ms += 100) {
+    if (!sent(bench.run(100)).includes(`ping ${link}`)) continue;
+    askedMs.push(ms);
+    answer();
+  }
+  expect(askedMs).toEqual([100, 400, 1600, 5400, 9200]);
 });

@@ -23,6 +23,24 @@ describe('create', () => {
     expect(() => site.operate(...create(site, 5, 0))).toThrow('is in another cluster');
   });
 
+  it('forms a large cluster in groups, and sends the orders of its shards in a few rounds', () => {
+    const site = Site.empty(28, { 'cluster-node-timeout': '15000' });
+    const rounds: string[][] = [];
+    site.onRequest = (request) => {
+      if (request.kind === 'call')
+        rounds.push(request.calls.map(({ command }) => command.join(' ')));
+    };
+    const [command, options] = create(site, 28, 1);
+    site.operate({ ...command, durable: true }, options);
+    const counts = (text: string) =>
+      rounds.map((all) => all.filter((line) => line.includes(text)).length).filter(Boolean);
+    expect(site.lines.filter((line) => line.includes('Introduce'))).toHaveLength(2);
+    expect(counts('MEET 10.0.0.1 ')).toEqual([12]);
+    expect(counts('REPLICATE')).toEqual([4, 4, 4, 2]);
+    expect(counts('DURABLE ON')).toEqual([4, 4, 4, 2]);
+    expect(site.findings()).toEqual([]);
+  });
+
   it('refuses nodes that do not fit before it changes any', () => {
     const site = Site.empty(3);
     site.onChange = (change) => expect.unreachable(change);

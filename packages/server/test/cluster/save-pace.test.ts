@@ -17,8 +17,9 @@ function savedTable(size: number): { topology: Topology; pace: SavePace } {
 }
 
 it('saves a small table at each change, and a large one after a pause', () => {
-  expect(savedTable(64).pace.defers(1000)).toBe(false);
-  const { pace } = savedTable(500);
+  expect(savedTable(32).pace.defers(1000)).toBe(false);
+  expect(savedTable(1000).pace.defers(5000)).toBe(false);
+  const { pace } = savedTable(100);
   expect([1000, 2999, 3000].map((nowMs) => pace.defers(nowMs))).toEqual([true, true, false]);
 });
 
