@@ -173,6 +173,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'disk', configured: true },
     what: 'P8: a former primary lost its last slot to another shard, and so did not follow its successor',
   },
+  {
+    seed: 152_000_020,
+    settings: { judge: 'durable', configured: true },
+    what: 'N1: a slow script was cut between two writes when a stale node took its slot by gossip',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */

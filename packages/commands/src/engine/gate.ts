@@ -394,6 +394,7 @@ export class Gate {
       case 'tryAgain':
         return this.#withdraw(TRY_AGAIN, NOT_LOCAL);
       case 'moved':
+        if (this.#hasToFinish(cluster, route.slot)) return null;
         if (route.slot !== unit.slot && !unit.mayCrossSlots) return NOT_LOCAL;
         return this.#withdraw(
           redirectionText(route, cluster, session.caller ?? session),
@@ -408,6 +409,18 @@ export class Gate {
         // Only the lease is missing. Clients repeat a command after CLUSTERDOWN, but not after an error of a script.
         return this.#withdraw(redirectionText(route, cluster, session), CLUSTER_DOWN);
     }
+  }
+
+  /**
+   * A stale node can take a slot by gossip while a slow script runs. A shard with durable writes keeps the keys and takes the slot back,
+   * so half of the script would stay.
+   */
+  #hasToFinish({ topology, durable }: ClusterPort, slot: number): boolean {
+    const { unit } = this;
+    if (!unit.hasWritten || this.#server.undo.isOpen || topology.isReplica(topology.self))
+      return false;
+    const isOwn = unit.mayCrossSlots || slot === unit.slot || unit.writtenSlots.includes(slot);
+    return isOwn && durable?.moves.keepsSlot(slot) === true;
   }
 
   /** While keys move: withdraws the unit if the command has to wait, and otherwise saves what it may change. */
