@@ -56,6 +56,29 @@ function electedAfter({ faults = [], beyond = [] }: Options): Options {
 
 const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
   {
+    name: 'shard-needs-majority',
+    breaks:
+      'A durable shard needs a majority of the primaries, although it needs no full coverage.',
+    edits: [
+      {
+        file: 'failover/src/authority.ts',
+        find: '!reliesOnKeepers || options.requireFullCoverage',
+        replace: 'true',
+      },
+    ],
+    options: {
+      judge: 'durable',
+      nodes: 4,
+      voters: 2,
+      beyond: [],
+      faultyMs: 200,
+      faults: [{ name: 'lasting-crash', everyMs: 2000, options: {} }],
+      operators: { actions: [], everyMs: 1000, stepMs: 1, interruption: 0 },
+    },
+    foundBy: ['N12'],
+    seedsMean: 3,
+  },
+  {
     name: 'promotion-drops-moved-slot',
     breaks: 'A promoted replica deletes the keys of a slot that its shard has imported key by key.',
     edits: [

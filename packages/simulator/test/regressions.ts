@@ -183,6 +183,11 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 152_000_072,
+    settings: { judge: 'durable', configured: true },
+    what: 'N12: under full coverage, one broken link between the only two primaries stops both',
+  },
+  {
     seed: 141_000_374,
     settings: { judge: 'nodes', configured: true },
     what: 'A6: the PONG that proved a link gave up the slots of an UPDATE that had waited there',

@@ -1,5 +1,6 @@
 // Which replies of a primary with durable writes wait, and how their wait ends.
 
+import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import { describe, expect, it } from 'vitest';
 import { ALWAYS, CLOSED, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
 import { Talk } from '../support/talk.ts';
@@ -169,6 +170,20 @@ describe('a primary with durable writes', () => {
     own.settle();
     expect(cluster.status(P).role).toBe('outsider');
     expect([local.hear(1000), remote.hear(0), talk.hear(0)].flat(2)).not.toContain('set');
+  });
+
+  it('finishes a slow script whose slot gossip gives to another node meanwhile', () => {
+    const cluster = new DurableCluster({ directives: { 'busy-reply-threshold': '10' } });
+    const slow = "for i = 1, 500 do redis.call('PING') redis.log(redis.LOG_WARNING, 'work') end";
+    const increment = "redis.call('INCR', KEYS[1])";
+    const talk = new Talk(cluster, P);
+    talk.send(['EVAL', `${increment} ${slow} return ${increment}`, '1', 'b']);
+    const { server } = cluster.nodes[P];
+    while (!server.processor.isBusy) cluster.time.step();
+    const { topology } = server.cluster;
+    topology.assignSlots(SlotSet.of(keySlot('b')), topology.ownerOf(keySlot('a')));
+    expect(talk.hear(5000)).toEqual([2]);
+    expect(cluster.ask(P, 'INCR b')).toBe(3);
   });
 
   it('waits for min-replicas-to-write, for reads too', () => {
