@@ -1,4 +1,4 @@
-// Keeps the garbage of the process in proportion to `maxmemory`, or to the data.
+// Keeps the garbage of the process in proportion to `maxmemory`.
 //
 // V8 lets 32 MB of short-lived buffers and 64 MB of others pile up before it collects them, and grows its young generation to 32 MB or
 // more. The C library keeps the peak of these buffers for good. Beside a small data set that is too much.

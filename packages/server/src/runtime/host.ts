@@ -330,7 +330,7 @@ export interface HostProcess {
   heapBytes?(): number;
   /** Has the engine free memory that nothing refers to any more. */
   collectGarbage(): void;
-  /** Called at each beat while there is a `maxmemory` or the data change: the runtime should collect garbage when it has about this many bytes of it. 0 leaves that to the runtime. */
+  /** Called at each beat: the runtime should collect garbage when it has about this many bytes of it. 0 leaves that to the runtime. */
   limitGarbage?(bytes: number): void;
   /** What the engine tells of its heap, as text: MEMORY MALLOC-STATS. */
   heapReport(): string;

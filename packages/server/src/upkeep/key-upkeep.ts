@@ -22,7 +22,7 @@ const CATCH_UP_SLICES_MAX = 16;
 /** The data count as shrinking if they have lost this share, and this many bytes more, since the beat before the last. */
 const SHRINKING_SHARE = 1 / 64;
 const SHRINKING_BYTES: number = 1024 * 1024;
-/** The runtime may keep this share of `maxmemory` as garbage. Without that limit, it is a share of the data. */
+/** The runtime may keep this share of `maxmemory` as garbage. */
 const GARBAGE_SHARE = 1 / 64;
 const GARBAGE_BYTES_MIN: number = 4 * 1024 * 1024;
 
@@ -65,10 +65,8 @@ export class KeyUpkeep {
     this.#lastBytes = keyspace.usedBytes;
     this.run();
     const { maxMemoryBytes } = keyspace.memoryLimit;
-    // Looking at the heap would be a good part of an idle node's work.
-    if (maxMemoryBytes === 0 && this.#lastBytes === this.#earlierBytes) return;
-    const bytes = Math.max(GARBAGE_BYTES_MIN, (maxMemoryBytes || this.#lastBytes) * GARBAGE_SHARE);
-    guard.run('collecting garbage', () => limitGarbage(bytes));
+    const bytes = Math.max(GARBAGE_BYTES_MIN, maxMemoryBytes * GARBAGE_SHARE);
+    guard.run('collecting garbage', () => limitGarbage(maxMemoryBytes === 0 ? 0 : bytes));
   }
 
   /** Does one slice, and continues by itself while there is more to do. */
