@@ -1,4 +1,4 @@
-// What users notice first, beside Valkey 9.1 and Redis 8.8: CPU time at a steady load and at full load, the time of a restart and of a
+// A single node, beside Valkey 9.1 and Redis 8.8: CPU time at a steady load and at full load, the time of a restart and of a
 // save, and memory. `--only=steady,full,files` chooses among the three parts.
 
 import { cpuUsOf, residentBytes } from '../../../scripts/bench/costs.ts';

@@ -37,7 +37,7 @@ it('asks a voter whose token is missing with growing pauses, although the lease 
   const node = bench.topology.addNode({ id: id('a'), address, createdMs: bench.nowMs });
   bench.topology.assignSlots(SlotSet.ALL, node);
   const link = connect(bench);
-  const messageFlags = MessageFlag.linkProofs | MessageFlag.uncounted;
+  const messageFlags = MessageFlag.linkProofs | MessageFlag.leaseAware | MessageFlag.uncounted;
   const answer = () => bench.message(link, ping('pong', 'a', { slots: SlotSet.ALL, messageFlags }));
   answer();
   const askedMs: number[] = [];
