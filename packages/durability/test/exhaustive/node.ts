@@ -139,8 +139,11 @@ export class Node {
     this.eventCount++;
     if (event === 'takes a write') this.#hold('written', `write-${this.name}${this.eventCount}`);
     else if (event === 'is promoted') this.#follow(this.name);
-    else if (event === 'finds new keepers') this.knowsNodes = true;
-    else if (event.startsWith('loses')) this.lost += event.slice(-1);
+    else if (event === 'finds new keepers') {
+      // A server looks at the other nodes just before a tick.
+      this.knowsNodes = true;
+      this.#step({ kind: 'tick' });
+    } else if (event.startsWith('loses')) this.lost += event.slice(-1);
     else if (event.startsWith('follows')) this.#follow(event.slice(-1));
     else if (event.startsWith('restarts')) this.#restart(event === 'restarts empty');
     else {
