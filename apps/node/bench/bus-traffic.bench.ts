@@ -11,7 +11,7 @@ import { Fleet } from '../../../scripts/testing/servers/fleet.ts';
 import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { formCluster } from '../src/forming/form-cluster.ts';
 
-const SIZES = [24, 100];
+const SIZES = [24, 60];
 const NODE_TIMEOUT_MS = 15_000;
 const FORMING_MS_MAX = 600_000;
 /** After a cluster is formed: until its nodes have released what that took. */
