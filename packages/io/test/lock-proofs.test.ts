@@ -139,12 +139,24 @@ it.each([0, 1])('is not untouched after the loss of its name %i', (i) => {
   const folder = newFolder();
   const paths = [join(folder, 'file'), join(folder, 'former')];
   const first = HeldLock.acquire(paths);
-  const watch = LockWatch.open(`${paths[0]}.lock`);
-  watch?.close();
+  const watch = LockWatch.of(`${paths[0]}.lock`);
   expect(first.isUntouched).toBe(watch !== null);
   fs.rmSync(`${paths[i]}.lock`);
   expect(first.isUntouched).toBe(false);
   const second = HeldLock.acquire([paths[i]]);
+  expect([first.isUntouched, first.isTaken]).toEqual([false, true]);
+  for (const lock of [first, second]) lock.release();
+});
+
+it('is not untouched after another holder has replaced its folder', () => {
+  const folder = join(newFolder(), 'data');
+  const path = join(folder, 'file');
+  fs.mkdirSync(folder);
+  const first = HeldLock.acquire([path]);
+  expect(first.isUntouched).toBe(LockWatch.of(folder) !== null);
+  fs.renameSync(folder, `${folder}.old`);
+  fs.mkdirSync(folder);
+  const second = HeldLock.acquire([path]);
   expect([first.isUntouched, first.isTaken]).toEqual([false, true]);
   for (const lock of [first, second]) lock.release();
 });

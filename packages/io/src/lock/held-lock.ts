@@ -45,7 +45,7 @@ export class HeldLock {
   readonly word: string;
   readonly #lockPaths: string[] = [];
   #endProof: (() => void) | null;
-  /** Undefined until it is needed, because it takes a descriptor. */
+  /** Undefined until it is needed. */
   #watch: LockWatch | null | undefined = undefined;
 
   private constructor(word: string, endProof: () => void) {
@@ -92,16 +92,15 @@ export class HeldLock {
   /** Whether another writer has put its lock in the place of this one. Throws a {@link FileError}. */
   get isTaken(): boolean {
     return this.#lockPaths.some((lockPath) => {
-      const holder = parseHolder(readIfThere(lockPath) ?? '');
-      return holder !== null && holder.word !== this.word;
+      const word = wordIn(lockPath);
+      return word !== null && word !== this.word;
     });
   }
 
-  /** A quick check for frequent writes. If it is false, {@link isTaken} decides. It does not notice a move of the whole folder. */
+  /** A quick check for frequent writes. If it is false, {@link isTaken} decides. */
   get isUntouched(): boolean {
-    if (this.#watch === undefined) this.#watch = LockWatch.open(this.#lockPaths[0]);
-    const isOwn = (lockPath: string): boolean =>
-      parseHolder(readIfThere(lockPath) ?? '')?.word === this.word;
+    if (this.#watch === undefined) this.#watch = LockWatch.of(this.#lockPaths[0]);
+    const isOwn = (lockPath: string): boolean => wordIn(lockPath) === this.word;
     return this.#watch?.isInPlace(() => this.#lockPaths.every(isOwn)) ?? false;
   }
 
@@ -114,7 +113,6 @@ export class HeldLock {
     } finally {
       this.#endProof?.();
       this.#endProof = null;
-      this.#watch?.close();
       this.#watch = null;
     }
   }
@@ -122,7 +120,11 @@ export class HeldLock {
 
 /** The {@link HeldLock.word} of the last holder, who may be dead. Null if there is none. Throws a {@link FileError}. */
 export function lockWord(path: string): string | null {
-  return parseHolder(readIfThere(lockPathOf(path)) ?? '')?.word ?? null;
+  return wordIn(lockPathOf(path));
+}
+
+function wordIn(lockPath: string): string | null {
+  return parseHolder(readIfThere(lockPath) ?? '')?.word ?? null;
 }
 
 /** One attempt to make the file `own` the lock. */
@@ -198,7 +200,7 @@ class Contest {
       throw error;
     }
     // The answer was about another file, if the name has changed hands.
-    if (!isAlive && parseHolder(readIfThere(file) ?? '')?.word === word) this.#deadWords.add(word);
+    if (!isAlive && wordIn(file) === word) this.#deadWords.add(word);
     return isAlive;
   }
 }

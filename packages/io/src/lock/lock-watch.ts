@@ -1,7 +1,8 @@
 // Hot path (per turn with writes). Shows with one system call that a lock file is still in its place: the removal or replacement of any
 // of its names changes its inode. A network file system caches that state, so this works only on local ones.
+// It keeps no descriptor open, because a node at `maxclients` needs its last ones for saving.
 
-import { closeSync, fstatSync, openSync, type Stats, statfsSync } from 'node:fs';
+import { type Stats, statfsSync, statSync } from 'node:fs';
 
 /** The types that statfs(2) reports on Linux. */
 const LOCAL_TYPES = {
@@ -12,22 +13,23 @@ const LOCAL_TYPES = {
   tmpfs: 0x01021994,
   overlay: 0x794c7630,
 };
+const MAY_BE_MISSING = { throwIfNoEntry: false } as const;
 
 export class LockWatch {
-  readonly #descriptor: number;
+  readonly #path: string;
   /** The inode at the last time when all its names were in place. */
   #known: Stats | null = null;
 
-  private constructor(descriptor: number) {
-    this.#descriptor = descriptor;
+  private constructor(path: string) {
+    this.#path = path;
   }
 
   /** Null if the file cannot be watched. */
-  static open(path: string): LockWatch | null {
+  static of(path: string): LockWatch | null {
     try {
       const isLocal =
         process.platform === 'linux' && Object.values(LOCAL_TYPES).includes(statfsSync(path).type);
-      return isLocal ? new LockWatch(openSync(path, 'r')) : null;
+      return isLocal ? new LockWatch(path) : null;
     } catch {
       return null;
     }
@@ -35,14 +37,14 @@ export class LockWatch {
 
   /** `verify` reads all names of the file. It is called only after a change. */
   isInPlace(verify: () => boolean): boolean {
-    const stats = fstatSync(this.#descriptor);
-    if (stats.nlink === this.#known?.nlink && stats.ctimeMs === this.#known.ctimeMs) return true;
-    // A tool may have put a copy in the place of the watched file.
-    this.#known = stats.nlink > 0 && verify() ? stats : null;
+    const stats = statSync(this.#path, MAY_BE_MISSING);
+    if (stats === undefined) return false;
+    if (this.#known !== null && isUnchanged(this.#known, stats)) return true;
+    this.#known = verify() ? stats : null;
     return this.#known !== null;
   }
+}
 
-  close(): void {
-    closeSync(this.#descriptor);
-  }
+function isUnchanged(before: Stats, now: Stats): boolean {
+  return now.ino === before.ino && now.nlink === before.nlink && now.ctimeMs === before.ctimeMs;
 }
