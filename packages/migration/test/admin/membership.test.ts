@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { AdminCommand } from '../../src/index.ts';
-import { LIBRARY, Site } from './site.ts';
+import { Killed, LIBRARY, Site } from './site.ts';
 
 function create(site: Site, count: number, replicas: number) {
   const seeds = Array.from({ length: count }, (_, i) => site.address(i));
@@ -39,6 +39,22 @@ describe('create', () => {
     expect(counts('REPLICATE')).toEqual([4, 4, 4, 2]);
     expect(counts('DURABLE ON')).toEqual([4, 4, 4, 2]);
     expect(site.findings()).toEqual([]);
+  });
+
+  it('lets each node with a loopback address meet the node on another machine', () => {
+    const site = Site.empty(16);
+    const local = Array.from({ length: 15 }, (_, i) => `127.0.0.${i + 1}`);
+    const seeds = [...local, '10.0.0.16'].map((host) => ({ host, port: 6379 }));
+    site.route = ({ host, port }) => ({ host: host.replace(/^127/, '10'), port });
+    const callers: string[] = [];
+    site.onRequest = (request) => {
+      for (const { address, command } of request.kind === 'call' ? request.calls : []) {
+        if (command[1] === 'MEET' && command[2] === '10.0.0.16') callers.push(address.host);
+      }
+      if (callers.length > 0) throw new Killed();
+    };
+    expect(() => site.operate({ name: 'create', replicas: 0 }, { seeds })).toThrow(Killed);
+    expect(callers).toEqual(local);
   });
 
   it('refuses nodes that do not fit before it changes any', () => {

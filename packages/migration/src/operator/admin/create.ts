@@ -97,15 +97,14 @@ function missingSteps(nodes: readonly LiveNode[], shardCount: number): Stages {
  * failed. Each node meets the nodes just before it, so that no node gets the MEETs of all.
  */
 function introductions(nodes: readonly LiveNode[]): Stages {
-  // Other machines cannot meet a node at a loopback address.
-  const order = [...nodes].sort((a, b) => Number(isLoopback(a)) - Number(isLoopback(b)));
+  const order = loopbackLast(nodes);
   const size = Math.max(GROUP_SIZE_MIN, Math.ceil(order.length / GROUPS_MAX));
   return Array.from({ length: Math.ceil(order.length / size) }).flatMap((_, group) => {
     const start = group * size;
     const joined = order.slice(0, start + size);
     const calls = joined
       .slice(start)
-      .flatMap((node, i) => meetings(node, order.slice(0, start + i).reverse()));
+      .flatMap((node, i) => meetings(node, loopbackLast(order.slice(0, start + i).reverse())));
     const whom = joined.length < order.length ? `first ${joined.length} nodes` : 'nodes';
     return introduction(`Introduce the ${whom} to each other`, calls, joined);
   });
@@ -117,6 +116,11 @@ function isFollower(node: LiveNode, planned: readonly LiveNode[]): boolean {
 
 function hasAllSlots(nodes: readonly LiveNode[]): boolean {
   return nodes.reduce((sum, { slots }) => sum + slots.count, 0) === SLOT_COUNT;
+}
+
+/** Other machines cannot meet a node at a loopback address, so that node has to meet them. */
+function loopbackLast(nodes: readonly LiveNode[]): LiveNode[] {
+  return [...nodes].sort((a, b) => Number(isLoopback(a)) - Number(isLoopback(b)));
 }
 
 function isLoopback({ host }: LiveNode): boolean {
