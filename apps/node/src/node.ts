@@ -168,10 +168,11 @@ export class Node {
     // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
     await new Promise((resolve) => process.nextTick(resolve));
     const { heartbeat, processor, keyspace } = this.#server;
-    heartbeat.add('tuning the compiler', () => {
-      const hasData = keyspace.databases.some(({ size }) => size > 0);
-      noteWork(processor.stats.commandsProcessed, hasData || processor.availability.isLoading);
-    });
+    const hasData = (): boolean =>
+      processor.availability.isLoading || keyspace.databases.some(({ size }) => size > 0);
+    heartbeat.add('tuning the compiler', () =>
+      noteWork(processor.stats.commandsProcessed, hasData),
+    );
     this.#announceReady();
   }
 

@@ -78,8 +78,8 @@ export async function loadTuned<Program>(load: () => Promise<Program>): Promise<
 }
 
 /** To be called regularly with the number of commands that the node has run. */
-export function noteWork(commands: number, hasData: boolean): void {
-  const stage = commands >= BUSY_COMMANDS ? 2 : Number(hasData);
+export function noteWork(commands: number, hasData: () => boolean): void {
+  const stage = commands >= BUSY_COMMANDS ? 2 : Number(hasData());
   while (nextStage <= stage) setFlags(STAGES[nextStage++]);
 }
 
