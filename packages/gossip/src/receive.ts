@@ -18,7 +18,7 @@ import {
   samePlace,
   updateAddress,
 } from './addresses/address.ts';
-import { onSearchAnswer, searchedOn } from './addresses/name-search.ts';
+import { loseAddressTo, onSearchAnswer, searchedOn } from './addresses/name-search.ts';
 import { noteClaim } from './addresses/relocation.ts';
 import { noteReachable, onFail, withdrawReports } from './failure.ts';
 import { countsForLease } from './lease/lease-answers.ts';
@@ -177,7 +177,7 @@ function receiveOtherMember(
   const { topology, links } = context;
   const node = links.nodeOf(link);
   if (!topology.hasStatus(node, StatusBit.handshake)) {
-    loseAddress(context, node);
+    loseAddressTo(context, node, sender);
     return;
   }
   const address = topology.addressOf(node);
@@ -279,7 +279,7 @@ function receiveFromSelf(context: GossipContext, link: LinkId, message: BusMessa
   if (topology.hasStatus(node, StatusBit.handshake)) {
     completeHandshake(context, link, message.header);
   } else {
-    loseAddress(context, node);
+    loseAddressTo(context, node, topology.self);
   }
 }
 

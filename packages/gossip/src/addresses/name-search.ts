@@ -6,12 +6,20 @@
 //
 // The member may just have restarted, and its name may lead to another of its addresses, such as 127.0.1.1. So the first answer only
 // makes this node try the known address again. The second is a claim that the member has moved (relocation.ts).
+//
+// If another member answers at a member's address, the two may have swapped. So the search also tries the former address of that one.
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
-import { type LinkId, NO_LINK, NO_NODE, type NodeIndex } from '@slotmesh/topology';
+import {
+  type LinkId,
+  NO_LINK,
+  NO_NODE,
+  type NodeAddress,
+  type NodeIndex,
+} from '@slotmesh/topology';
 import type { GossipContext, NameSearch } from '../state/context.ts';
 import { NAME_SEARCHES_MAX, RECONNECT_PAUSE_MS_MAX, RELOCATION_DIVISOR } from '../state/limits.ts';
-import { announcedAddress, samePlace } from './address.ts';
+import { announcedAddress, loseAddress, samePlace } from './address.ts';
 import { isGone, noteClaim } from './relocation.ts';
 
 const HOST_NAME = /^[A-Za-z0-9.-]+$/;
@@ -27,7 +35,7 @@ export function searchByName(context: GossipContext): void {
   for (let i = 0; i < topology.indexLimit; i++) {
     const node = i as NodeIndex;
     if (isWanted(context, node) && !nameSearches.has(node)) {
-      nameSearches.set(node, { link: NO_LINK, dueMs: 0, wasFound: false });
+      nameSearches.set(node, newSearch(null));
     }
   }
   if (nameSearches.size === 0) return;
@@ -38,9 +46,28 @@ export function searchByName(context: GossipContext): void {
     ask(context, node, search);
 }
 
+/** `holder` has answered at the address of `node`. It is a member, or this node itself. */
+export function loseAddressTo(context: GossipContext, node: NodeIndex, holder: NodeIndex): void {
+  const { topology, nameSearches } = context;
+  const former = topology.addressOf(holder);
+  if (former.host !== '' && !samePlace(former, topology.addressOf(node))) {
+    context.endNameSearch(node);
+    nameSearches.set(node, newSearch(former));
+  }
+  loseAddress(context, node);
+}
+
+function newSearch(swapped: NodeAddress | null): NameSearch {
+  return { link: NO_LINK, dueMs: 0, wasFound: false, swapped, triesSwapped: false };
+}
+
 function isWanted(context: GossipContext, node: NodeIndex): boolean {
   const { topology } = context;
   if (!context.isMember(node) || node === topology.self || !isGone(context, node)) return false;
+  return hasName(context, node) || (context.nameSearches.get(node)?.swapped ?? null) !== null;
+}
+
+function hasName({ topology }: GossipContext, node: NodeIndex): boolean {
   return HOST_NAME.test(topology.labelsOf(node).hostname) && topology.addressOf(node).busPort !== 0;
 }
 
@@ -57,7 +84,12 @@ function ask(context: GossipContext, node: NodeIndex, search: NameSearch): void 
   const { topology, links, options, nowMs } = context;
   search.link = links.addOutbound(NO_NODE, nowMs);
   search.dueMs = nowMs + options.nodeTimeoutMs / RELOCATION_DIVISOR;
-  const address = { ...topology.addressOf(node), host: topology.labelsOf(node).hostname };
+  const swapped = search.triesSwapped && hasName(context, node) ? null : search.swapped;
+  search.triesSwapped = swapped !== null;
+  const address = swapped ?? {
+    ...topology.addressOf(node),
+    host: topology.labelsOf(node).hostname,
+  };
   context.push({ kind: 'connect', link: search.link, address });
 }
 
@@ -74,6 +106,12 @@ export function onSearchAnswer(context: GossipContext, node: NodeIndex, message:
   const isMember = message.kind === 'pong' && message.header.sender === topology.idOf(node);
   const address = isMember ? announcedAddress(context, search.link, message.header) : null;
   context.dropLink(search.link);
+  if (search.triesSwapped) {
+    search.swapped = null;
+    if (address !== null && address.host !== '') noteClaim(context, node, address);
+    else search.dueMs = nowMs;
+    return;
+  }
   const { wasFound } = search;
   search.wasFound = address !== null;
   if (address === null) return;

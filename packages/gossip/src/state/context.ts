@@ -61,7 +61,7 @@ export interface Sighting {
   readonly isClaimed: boolean;
 }
 
-/** The search for a member by its host name; see name-search.ts. */
+/** The search for a member that may have moved; see name-search.ts. */
 export interface NameSearch {
   /** The link of the latest attempt, which may be closed. */
   link: LinkId;
@@ -69,6 +69,10 @@ export interface NameSearch {
   dueMs: Millis;
   /** The latest answer came from the member. */
   wasFound: boolean;
+  /** The former address of the node that has taken the member's. */
+  swapped: NodeAddress | null;
+  /** The latest attempt went there, and not to the host name. */
+  triesSwapped: boolean;
 }
 
 /**

@@ -106,3 +106,17 @@ it('changes no data at a replica that starts without the address of its primary,
   machines.time.advance(1000);
   expect(machines.call(1, 'DBSIZE')).toBe(0);
 });
+
+it.each([
+  ['no host names', ''],
+  ['a host name that does not resolve', 'cluster-announce-hostname missing'],
+])('heals when the only two nodes swap their addresses, with %s', (_, directive) => {
+  const machines = new Machines([directive, directive], 2);
+  for (const i of [0, 1]) machines.stop(i);
+  for (const i of [0, 1]) machines.start(i, original(1 - i));
+  machines.time.advance(5 * NODE_TIMEOUT_MS);
+  for (const [i, key] of KEYS.entries()) {
+    expect(machines.call(i, `INCR ${key}`)).toBe(1);
+    expect(machines.call(i, 'CLUSTER NODES')).toContain(`${original(i)}:6379`);
+  }
+});
