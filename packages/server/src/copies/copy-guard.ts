@@ -125,7 +125,11 @@ export class CopyGuard implements ClusterFeature {
     if (this.#needsHistory || earlier.length > 0 || !topology.isPrimary(topology.self)) {
       this.#starts = withStartPoint(earlier, { history, wallMs: host.time.wallMs() });
     }
-    this.#copy = new LoadedCopy(history);
+    const { self } = topology;
+    this.#copy = new LoadedCopy(
+      history,
+      topology.isPrimary(self) ? topology.configEpochOf(self) : null,
+    );
     this.#changeCountAtLoad = this.#parts.server.keyspace.changeCount;
     const { loadedStop } = file;
     const hasStopped = loadedStop !== undefined;

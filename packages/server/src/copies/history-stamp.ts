@@ -55,6 +55,11 @@ export function isLater(id: string, thanId: string, shardId: string): boolean {
 }
 
 /** The id must have a stamp. */
+export function epochOf(id: string): number {
+  return Number.parseInt(id.slice(RANK_AT, RANK_AT + EPOCH_DIGITS), 16);
+}
+
+/** The id must have a stamp. */
 export function beganBefore(id: string, wallMs: number): boolean {
   return timeOf(id) < wallMs;
 }

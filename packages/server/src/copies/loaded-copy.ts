@@ -2,7 +2,7 @@
 // doubt until the node has synchronized with a primary, and meanwhile any replica's copy may turn out to be better.
 
 import type { SavedHistory } from '@slotmesh/replication';
-import { isLater, isOfShard } from './history-stamp.ts';
+import { epochOf, isLater, isOfShard } from './history-stamp.ts';
 import type { Offer } from './offers.ts';
 
 export class LoadedCopy {
@@ -16,9 +16,12 @@ export class LoadedCopy {
   distrustsLater = false;
   /** The histories that this node has begun with these data. */
   readonly ownIds: Set<string> = new Set();
+  readonly #ownEpoch: number | null;
 
-  constructor(history: SavedHistory | null) {
+  /** `ownEpoch`: the config epoch of a node that has loaded the data as a primary. */
+  constructor(history: SavedHistory | null, ownEpoch: number | null = null) {
     this.history = history;
+    this.#ownEpoch = ownEpoch;
   }
 
   get offset(): number {
@@ -28,11 +31,14 @@ export class LoadedCopy {
   /** Whether a copy has writes that these data lack. One of an earlier history has none that count: the shard has moved on without them. */
   isBehind({ historyId, offset }: Offer, shardId: string): boolean {
     const { history } = this;
-    if (offset <= this.offset || this.ownIds.has(historyId)) return false;
-    if (historyId === history?.id) return true;
-    if (this.distrustsLater) return false;
+    if (offset <= 0 || offset === this.offset || this.ownIds.has(historyId)) return false;
+    if (historyId === history?.id) return offset > this.offset;
+    if (this.distrustsLater || !isOfShard(historyId, shardId)) return false;
     // A primary names a history in its files from its first replica on.
-    if (history === null) return isOfShard(historyId, shardId);
-    return isLater(historyId, history.id, shardId);
+    if (history === null) return true;
+    // A later history can have a lower offset, if the shard has lost writes in between.
+    if (isOfShard(history.id, shardId)) return isLater(historyId, history.id, shardId);
+    // Files of Redis, or of a standalone server, have no stamp. In its own epoch only this node can have continued them.
+    return this.#ownEpoch !== null && epochOf(historyId) >= this.#ownEpoch;
   }
 }

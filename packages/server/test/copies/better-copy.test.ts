@@ -295,3 +295,33 @@ it('a replica that was away does not replace a primary that has stopped counting
   expect(shard.whole()).toEqual([21, 21, 21]);
   expect(shard.setAside(1)).toEqual([]);
 });
+
+it('a replica keeps a later history in a file, if a backup of its primary has a higher offset', () => {
+  const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
+  shard.kill(0, 3);
+  for (const node of [0, 3]) shard.remove(node, /aof|rdb/);
+  shard.start(0, 3);
+  shard.push(1);
+  expect(shard.whole()).toEqual([1, 1]);
+  shard.kill(0, 3);
+  DAMAGES['older data'](shard);
+  shard.start(0, 3);
+  expect(shard.whole()).toEqual([10, 10]);
+  expect(shard.setAside(3)).toHaveLength(1);
+});
+
+it('a primary steps down if it has only the file of another server that it began with', () => {
+  const other = new Shard({ ...MODES.RDB, seed: 77 });
+  const shard = new Shard({ ...MODES.RDB, primaries: 3, replicas: 1 });
+  const startFromFile = () => {
+    shard.nodes[0].disk.files.set('/dump.rdb', other.backups[0].get('/dump.rdb') as Uint8Array);
+    shard.start(0, 3);
+  };
+  shard.kill(0, 3);
+  shard.remove(3, /rdb/);
+  startFromFile();
+  shard.push(5);
+  shard.kill(0, 3);
+  startFromFile();
+  expect(shard.whole()).toEqual([15, 15]);
+});
