@@ -465,10 +465,7 @@ export class PrimaryLink {
         if (nowMs - this.#attemptMs >= options.reconnectMs || membership?.isEager) this.#connect();
         break;
       case 'loading':
-        if (this.#link !== 0 && nowMs - this.#newlineMs >= KEEP_ALIVE_MS) {
-          this.#newlineMs = nowMs;
-          this.#send(NEWLINE);
-        }
+        this.#keepAlive();
         break;
       case 'connected':
       case 'connecting':
@@ -478,10 +475,22 @@ export class PrimaryLink {
       case 'transfer':
         if (nowMs - this.lastIoMs > options.timeoutMs) this.#fail('timeout', '');
         else if (this.state === 'connected') this.#acks.tick();
+        else if (this.state !== 'connecting' && nowMs - this.lastIoMs > KEEP_ALIVE_MS) {
+          // A primary that has lost its power closes nothing, and after its restart it waits only briefly for its replicas.
+          // Its machine resets this connection when a byte arrives.
+          this.#keepAlive();
+        }
         break;
       default:
         unreachable(this.state);
     }
+  }
+
+  #keepAlive(): void {
+    const { nowMs } = this.#context;
+    if (this.#link === 0 || nowMs - this.#newlineMs < KEEP_ALIVE_MS) return;
+    this.#newlineMs = nowMs;
+    this.#send(NEWLINE);
   }
 
   // ---- endings ------------------------------------------------------------------------------------------------------

@@ -89,6 +89,18 @@ describe('the handshake', () => {
     expect(solo.data(2, HANDSHAKE_REPLIES).at(-1)).toContain('?');
   });
 
+  it('sends empty lines while a reply is late, so that a restarted machine resets the link', () => {
+    const solo = new Solo();
+    solo.step({ kind: 'follow', address });
+    solo.step({ kind: 'linkUp', link: 1 });
+    for (const reply of ['+PONG\r\n', HANDSHAKE_REPLIES, `+FULLRESYNC ${OTHER_ID} 0\r\n`, '\n']) {
+      expect(solo.tick(1000)).toEqual([]);
+      expect(solo.tick(100)).toEqual(['linkSend 1 "\\n"']);
+      expect(solo.tick(100)).toEqual([]);
+      solo.data(1, reply);
+    }
+  });
+
   it('gives up on silence, in every state', () => {
     const solo = new Solo({ timeoutMs: 5000 });
     solo.step({ kind: 'follow', address });

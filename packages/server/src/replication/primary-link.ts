@@ -7,6 +7,11 @@ import type { Turn } from '../runtime/turn.ts';
 import { connectToMember, type ExpectedPeer } from '../security/peer-check.ts';
 
 const SHARED_BYTES: number = 32 * 1024;
+/**
+ * An attempt to reach a member ends after a node timeout and this time. It may be stuck because the primary has lost its power, and after
+ * a restart that primary waits for its replicas only a node timeout and 3 s.
+ */
+const MEMBER_GRACE_MS = 2000;
 
 export interface PrimaryLinkListener {
   linkUp(link: number): void;
@@ -68,7 +73,9 @@ export class PrimaryLink {
       expected === null
         ? host.network.connect(address, handler)
         : connectToMember(host, address, expected, handler);
-    const timer = host.time.after(connectTimeoutMs(), () => connection.destroy());
+    const nodeTimeoutMs = expected?.members.core.options.nodeTimeoutMs ?? Number.POSITIVE_INFINITY;
+    const timeoutMs = Math.min(connectTimeoutMs(), nodeTimeoutMs + MEMBER_GRACE_MS);
+    const timer = host.time.after(timeoutMs, () => connection.destroy());
     this.#open = { number, connection, output: new OutputQueue(turn, connection), timer };
   }
 
