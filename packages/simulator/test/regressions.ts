@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 161_000_091,
+    settings: { judge: 'disk', configured: true },
+    what: 'P9: a replica waited on a connection to a primary that had lost its power, and missed the comparison',
+  },
+  {
     seed: 141_000_033,
     settings: { judge: 'nodes', configured: true },
     what: 'C5: the only primary elected its replica, could not save the result, and took writes after a restart',
@@ -186,6 +191,11 @@ const FALSE_ALARMS: readonly Regression[] = [
     seed: 152_000_072,
     settings: { judge: 'durable', configured: true },
     what: 'N12: under full coverage, one broken link between the only two primaries stops both',
+  },
+  {
+    seed: 162_000_139,
+    settings: { judge: 'durable', configured: true },
+    what: 'N4: the operator did not repeat a refused MEET of a forgotten replica',
   },
   {
     seed: 141_000_374,

@@ -11,7 +11,14 @@ import { wordsOf } from '../judge/node-calls.ts';
 import type { Observer, SimNode, WatchedCall } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { waive } from './operators.ts';
-import { chosenRecords, dataIdOf, describeRecord, machineOf, nodesWithIds } from './shards.ts';
+import {
+  chosenRecord,
+  chosenRecords,
+  dataIdOf,
+  describeRecord,
+  machineOf,
+  nodesWithIds,
+} from './shards.ts';
 
 /** The parts of a machine that are replaced at each step of a record's change. */
 interface Seen {
@@ -139,7 +146,11 @@ export class RecordWatch implements Observer {
         .slotsOf(record)
         .difference(record.move?.slots ?? SlotSet.EMPTY);
       const slots = busySlots.filter((slot) => record.phase === 'on' && served.has(slot));
-      for (const slot of slots) guarantees.begin(slot, record.generation);
+      // A node that has accepted a loss may list slots that its shard has given away. It cannot renew their promise.
+      const isOutdated = (slot: number): boolean =>
+        guarantees.periodOf(slot) === null &&
+        (chosenRecord(world, slot)?.slotEpoch ?? 0) > record.slotEpoch;
+      for (const slot of slots) if (!isOutdated(slot)) guarantees.begin(slot, record.generation);
     }
     for (const ambush of [...guarantees.ambushes]) ambush(node);
   }

@@ -36,10 +36,6 @@ export function repair(world: RecordedWorld): void {
     }
     world.note('repair', `all forget ${id}`);
   }
-  for (const pair of history.severed) {
-    const [a, b] = pair.split('>').map((index) => nodes.find((one) => `${one.index}` === index));
-    if (a !== undefined && b !== undefined && !knows(a, b)) mend(world, a, meetCommand(b));
-  }
   joinGroups(world);
   // While two processes had one id, nodes may have exchanged messages in the name of others.
   for (const node of history.rewound.size > 0 ? nodes : []) {
@@ -47,8 +43,17 @@ export function repair(world: RecordedWorld): void {
   }
   returnSlots(world);
   history.abandonedIds.clear();
-  history.severed.clear();
   history.releasedSlots.clear();
+}
+
+/** Lets the nodes meet that operators have separated. A pair stays listed until it has met, because a node may refuse the order. */
+function rejoinSevered(world: RecordedWorld): void {
+  const { history, nodes } = world;
+  for (const pair of history.severed) {
+    const [a, b] = pair.split('>').map((index) => nodes.find((one) => `${one.index}` === index));
+    if (a !== undefined && b !== undefined && !knows(a, b)) mend(world, a, meetCommand(b));
+    else history.severed.delete(pair);
+  }
 }
 
 /**
@@ -56,6 +61,7 @@ export function repair(world: RecordedWorld): void {
  * such a node, the operator lets them meet.
  */
 export function joinGroups(world: RecordedWorld): void {
+  rejoinSevered(world);
   const left = new Set(world.nodes);
   const leaders: SimNode[] = [];
   for (const start of left) {
