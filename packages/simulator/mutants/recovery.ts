@@ -16,7 +16,7 @@ export const RECOVERY: readonly Mutant[] = [
     name: 'worse-copy-leads',
     source: 'seen with real processes',
     breaks: 'A primary with an older volume leads again, and its intact replicas copy it.',
-    edits: [{ file: GUARD, find: 'this.#copy = new LoadedCopy(history);', replace: '' }],
+    edits: [{ file: GUARD, find: 'this.#copy = new LoadedCopy(history, ownEpoch);', replace: '' }],
     options: { ...VOLUMES, judge: 'durable' },
     foundBy: ['V1'],
     seedsMean: 3,
@@ -31,6 +31,22 @@ export const RECOVERY: readonly Mutant[] = [
     foundBy: ['V1'],
     seedsMean: 5,
     seedsMax: 40,
+  },
+  {
+    name: 'late-copy-is-set-aside',
+    source: 'rule V1',
+    breaks: 'A primary that has begun to serve does not step down for a better copy.',
+    edits: [
+      {
+        file: GUARD,
+        find: '(isInTime || cluster',
+        replace: '((isInTime && copy.isChanged) || cluster',
+      },
+    ],
+    options: { ...VOLUMES, judge: 'disk' },
+    foundBy: ['V1'],
+    seedsMean: 6,
+    seedsMax: 50,
   },
   {
     name: 'reset-node-adopts-slots',

@@ -193,6 +193,16 @@ const FALSE_ALARMS: readonly Regression[] = [
     what: 'N12: under full coverage, one broken link between the only two primaries stops both',
   },
   {
+    seed: 164_000_052,
+    settings: { judge: 'nodes', configured: true },
+    what: 'C3: three replicas got TAKEOVER, and the winner had never reached its primary',
+  },
+  {
+    seed: 162_000_344,
+    settings: { judge: 'durable', configured: true },
+    what: 'V1: a replica migrated to a primary with older data, and outranked the intact copy',
+  },
+  {
     seed: 162_000_139,
     settings: { judge: 'durable', configured: true },
     what: 'N4: the operator did not repeat a refused MEET of a forgotten replica',

@@ -126,10 +126,8 @@ export class CopyGuard implements ClusterFeature {
       this.#starts = withStartPoint(earlier, { history, wallMs: host.time.wallMs() });
     }
     const { self } = topology;
-    this.#copy = new LoadedCopy(
-      history,
-      topology.isPrimary(self) ? topology.configEpochOf(self) : null,
-    );
+    const ownEpoch = topology.isPrimary(self) ? topology.configEpochOf(self) : null;
+    this.#copy = new LoadedCopy(history, ownEpoch);
     this.#changeCountAtLoad = this.#parts.server.keyspace.changeCount;
     const { loadedStop } = file;
     const hasStopped = loadedStop !== undefined;

@@ -2,13 +2,15 @@
 //
 // Nodes can only compare the copies that they reach, so such a fault amid others could cost writes with no node to blame. Therefore it has
 // two parts. During the faults it only makes backups, which get many histories old. The damage follows in the cluster at rest.
-// The shard has to serve again by itself, with every write, on all its nodes. The only exemption is the manual's procedure for a restore.
+// The shard has to serve again by itself, with every write, on all its nodes. Exempt are the manual's procedure for a restore, and a copy
+// that can no longer win an election.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { latin1 } from '@slotmesh/resp';
 import { bytesOf } from '../applications/line.ts';
 import { getOrAdd } from '../collections.ts';
 import type { DiskImage } from '../disk/virtual-disk.ts';
+import type { ExemptionName } from '../history/exemptions.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import { convergenceBoundMs, replicationBoundMs } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
@@ -139,6 +141,7 @@ class VolumeDrill {
     world.note('drill', `${victim.index} ${what}; ${namesOf(others) || 'no others'} restart`);
     const mayRestore =
       OLDER_RDB_FILES.includes(what) && others.length > 0 && this.#takesRestores(victim);
+    const intactOffset = this.#primary.replication.offset;
     const hasCrashed = yield* this.#stop([victim, ...others], dice.chance(0.5));
     damage(recent, earlier, dice, world);
     victim.start();
@@ -147,8 +150,10 @@ class VolumeDrill {
       world.after(delayMs + (isLate ? LATE_TIMEOUTS * this.#timeoutMs : 0), () => node.start());
     }
     if (mayRestore && !hasCrashed)
-      yield* this.#restore(what === 'gets much older data' ? 0 : recentLength);
-    yield this.#eventually(() => this.#gap());
+      yield* this.#goBack(what === 'gets much older data' ? 0 : recentLength, 'restored-file');
+    const isOvertaken = (): boolean => isLate && this.#isOvertaken(others, intactOffset);
+    yield this.#eventually(() => (isOvertaken() ? null : this.#gap()));
+    if (isOvertaken()) yield* this.#goBack(0, 'overtaken-copy');
     yield* this.#write();
   }
 
@@ -158,13 +163,25 @@ class VolumeDrill {
     return node === this.#primary && !isDurable && this.#world.options.appendfsync === undefined;
   }
 
+  /** Elections rank by offsets, and keepalives raise that of a replica which has migrated to the shard. An intact copy must be in a file. */
+  #isOvertaken(intact: readonly SimulatedNode[], offset: number): boolean {
+    const isRival = (node: SimulatedNode): boolean =>
+      node.isServing &&
+      !this.#shard.includes(node) &&
+      idOfPrimary(node) === this.#primary.id &&
+      node.replication.offset >= offset;
+    const hasFile = ({ appendDisk }: SimulatedNode): boolean =>
+      [...appendDisk.image().keys()].some((path) => path.includes('.set-aside-'));
+    return this.#world.nodes.some(isRival) && intact.some(hasFile);
+  }
+
   /** The shard may go back to the backup, which has at least this length, and no further. */
-  *#restore(lengthMin: number): Story {
+  *#goBack(lengthMin: number, exemption: ExemptionName): Story {
     const acknowledged = this.#length;
     this.#length = lengthMin;
     yield this.#eventually(() => this.#gap());
     this.#length = this.#lengthAt(this.#primary);
-    if (this.#length < acknowledged) this.#world.history.tally.excuse('V1', 'restored-file');
+    if (this.#length < acknowledged) this.#world.history.tally.excuse('V1', exemption);
   }
 
   get #timeoutMs(): number {

@@ -43,6 +43,7 @@ export const EXCUSED_RULES = {
   'split-shard': 'N1',
   'unknown-mode': 'N1',
   'restored-file': 'V1',
+  'overtaken-copy': 'V1',
 } as const;
 
 export type ExemptionName = keyof typeof EXCUSED_RULES;

@@ -318,8 +318,12 @@ export class Writes implements Observer {
     const root = this.#evidence.streams.rootOf(node.position);
     const replaceAt = (holders: Map<number, SimNode>, slot: number): void => {
       const former = holders.get(slot) ?? node;
-      // The node does not know yet that the slot has left its shard.
-      if (ownSlots(former).has(slot) && !isOfSameShard(node, former)) return;
+      // The node does not know yet that the slot has left its shard. A takeover may win it nevertheless.
+      if (ownSlots(former).has(slot) && !isOfSameShard(node, former)) {
+        const endangered = mode === 'takeover' ? this.of(slot) : [];
+        for (const write of endangered) if (!hasHappened(node, write)) write.lost ??= 'admin';
+        return;
+      }
       holders.set(slot, node);
       const isForeign = former !== node && !this.#rootsOf(former).has(root);
       for (const write of this.of(slot)) {
