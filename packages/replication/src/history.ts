@@ -87,6 +87,8 @@ export class History {
   openLog(sizeBytes: number, isNewHistory: boolean): void {
     assert(this.log === null, 'there is a log already');
     if (isNewHistory) this.#startAnew();
+    // The uncounted writes take one byte, so that a copy with them outranks one from before. Offset 0 ends with the first PING.
+    if (isNewHistory && this.#offset > 0) this.#offset++;
     this.log = new StreamLog(sizeBytes, this.#offset, this.#logBuffers);
   }
 

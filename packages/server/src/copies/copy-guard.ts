@@ -122,11 +122,11 @@ export class CopyGuard implements ClusterFeature {
     const earlier = this.#starts;
     this.#starts = [];
     if (data?.isRollback || !cluster.core.options.recoverySilence) return;
-    if (this.#needsHistory || earlier.length > 0 || !topology.isPrimary(topology.self)) {
-      this.#starts = withStartPoint(earlier, { history, wallMs: host.time.wallMs() });
-    }
     const { self } = topology;
     const ownEpoch = topology.isPrimary(self) ? topology.configEpochOf(self) : null;
+    if (this.#needsHistory || earlier.length > 0 || !topology.isPrimary(self)) {
+      this.#starts = withStartPoint(earlier, { history, ownEpoch, wallMs: host.time.wallMs() });
+    }
     this.#copy = new LoadedCopy(history, ownEpoch);
     this.#changeCountAtLoad = this.#parts.server.keyspace.changeCount;
     const { loadedStop } = file;
@@ -385,11 +385,11 @@ export class CopyGuard implements ClusterFeature {
       const isComparable = judged.isBetter || offer.historyId === copy.history?.id;
       return refusalOfReplicas(isComparable && !this.#isRestore ? offer.historyId : null);
     }
-    const lacking = judged.isBetter ? copy : this.#earlierStartWithout(offer);
+    const lacking = judged.isBetter ? copy : this.#startWithout(offer, copy);
     if (lacking !== undefined && !judged.isSetAside) {
       judged.isSetAside = true;
       log.warning(
-        `Replica ${offer.nodeId ?? 'without a node id'} has offset ${offer.offset}, and this primary has loaded only ${lacking.history?.offset ?? 0}. It continues without those writes`,
+        `Replica ${offer.nodeId ?? 'without a node id'} has a later copy with offset ${offer.offset}, and this primary has loaded one with ${lacking.history?.offset ?? 0}. It continues without the replica's writes`,
       );
       return SET_ASIDE;
     }
@@ -397,10 +397,11 @@ export class CopyGuard implements ClusterFeature {
     return null;
   }
 
-  #earlierStartWithout(offer: Offer): StartPoint | undefined {
+  #startWithout(offer: Offer, copy: LoadedCopy): StartPoint | undefined {
     const { topology } = this.#parts.cluster;
     const shardId = topology.shardIdOf(topology.self);
-    return this.#starts.slice(0, -1).find((point) => wasLeftBehind(offer, point, shardId));
+    const starts = copy.mayBeBehind(offer, shardId) ? this.#starts : this.#starts.slice(0, -1);
+    return starts.find((point) => wasLeftBehind(offer, point, shardId));
   }
 
   #judge(offer: Offer, copy: LoadedCopy): Judged {

@@ -29,9 +29,14 @@ export class LoadedCopy {
   }
 
   /** Whether a copy has writes that these data lack. One of an earlier history has none that count: the shard has moved on without them. */
-  isBehind({ historyId, offset }: Offer, shardId: string): boolean {
+  isBehind(offer: Offer, shardId: string): boolean {
+    return offer.offset !== this.offset && this.mayBeBehind(offer, shardId);
+  }
+
+  /** Also true for a later history with the same offset. A restart without writes leads there, but so can other writes. */
+  mayBeBehind({ historyId, offset }: Offer, shardId: string): boolean {
     const { history } = this;
-    if (offset <= 0 || offset === this.offset || this.ownIds.has(historyId)) return false;
+    if (offset <= 0 || this.ownIds.has(historyId)) return false;
     if (historyId === history?.id) return offset > this.offset;
     if (this.distrustsLater || !isOfShard(historyId, shardId)) return false;
     // A primary names a history in its files from its first replica on.

@@ -310,18 +310,86 @@ it('a replica keeps a later history in a file, if a backup of its primary has a 
   expect(shard.setAside(3)).toHaveLength(1);
 });
 
-it('a primary steps down if it has only the file of another server that it began with', () => {
-  const other = new Shard({ ...MODES.RDB, seed: 77 });
-  const shard = new Shard({ ...MODES.RDB, primaries: 3, replicas: 1 });
-  const startFromFile = () => {
-    shard.nodes[0].disk.files.set('/dump.rdb', other.backups[0].get('/dump.rdb') as Uint8Array);
+describe('a primary that has only the file of another server that it began with', () => {
+  function stopped(): Shard {
+    const file = new Shard({ ...MODES.RDB, seed: 77 }).backups[0].get('/dump.rdb') as Uint8Array;
+    const shard = new Shard({ ...MODES.RDB, primaries: 3, replicas: 1 });
+    shard.kill(0, 3);
+    shard.remove(3, /rdb/);
+    shard.nodes[0].disk.files.set('/dump.rdb', file);
     shard.start(0, 3);
-  };
-  shard.kill(0, 3);
-  shard.remove(3, /rdb/);
-  startFromFile();
-  shard.push(5);
-  shard.kill(0, 3);
-  startFromFile();
-  expect(shard.whole()).toEqual([15, 15]);
+    shard.push(5);
+    shard.kill(0, 3);
+    shard.nodes[0].disk.files.set('/dump.rdb', file);
+    return shard;
+  }
+
+  it('steps down', () => {
+    const shard = stopped();
+    shard.start(0, 3);
+    expect(shard.whole()).toEqual([15, 15]);
+  });
+
+  it('has the better copy kept in a file, after a write and another restart', () => {
+    const shard = stopped();
+    shard.start(0);
+    shard.advance(LATE_MS);
+    expect(shard.ask(0, 'RPUSH b other')).toBe(11);
+    shard.stop(0, 'SAVE');
+    shard.start(0, 3);
+    expect(shard.whole()).toEqual([11, 11]);
+    expect(shard.setAside(3)).toHaveLength(1);
+  });
+});
+
+describe('a later history with exactly the loaded offset', () => {
+  const directives = { 'repl-ping-replica-period': '3600', 'repl-timeout': '7200' };
+  const QUIET = { ...MODES.RDB, primaries: 3, replicas: 1, directives };
+
+  it('is kept in a file if other writes have led there', () => {
+    const shard = new Shard(QUIET);
+    const { offset } = shard.nodes[0].server.replication;
+    const file = shard.nodes[0].disk.files.get('/dump.rdb') as Uint8Array;
+    shard.kill(0, 3);
+    for (const node of [0, 3]) shard.remove(node, /rdb/);
+    shard.start(0, 3);
+    shard.whole();
+    const { replication } = shard.nodes[0].server;
+    while (offset - replication.offset > 100) shard.ask(0, 'RPUSH b other');
+    // The command has 29 bytes beside its value.
+    shard.ask(0, `RPUSH b ${'x'.repeat(offset - replication.offset - 29)}`);
+    shard.push(0);
+    expect(shard.nodes[3].server.replication.offset).toBe(offset);
+    shard.kill(0, 3);
+    shard.nodes[0].disk.files.set('/dump.rdb', file);
+    shard.start(0, 3);
+    expect(shard.whole()).toEqual([20, 20]);
+    expect(shard.setAside(3)).toHaveLength(1);
+  });
+
+  it('leaves no file if the primary has only crashed again and again', () => {
+    const shard = new Shard(QUIET);
+    for (let i = 0; i < 4; i++) {
+      shard.kill(0);
+      shard.start(0);
+      shard.advance(1500);
+      expect(shard.whole()).toEqual([20, 20]);
+    }
+    expect(shard.primary).toBe(0);
+    expect(shard.setAside(3)).toEqual([]);
+  });
+
+  it('does not come from writes that the primary took without a backlog', () => {
+    const shard = new Shard({ ...QUIET, directives: { ...directives, 'repl-backlog-ttl': '1' } });
+    shard.kill(0, 3);
+    shard.start(0);
+    shard.advance(LATE_MS);
+    expect(shard.ask(0, 'RPUSH b entry')).toBe(21);
+    shard.start(3);
+    expect(shard.whole()).toEqual([21, 21]);
+    shard.kill(0);
+    shard.start(0);
+    shard.advance(1500);
+    expect(shard.whole()).toEqual([21, 21]);
+  });
 });
