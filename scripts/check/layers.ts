@@ -121,6 +121,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'extension',
         'durability',
         'migration',
+        'rdb',
       ],
       pure: true,
       // Recordings are files for other tools as well, so they are in a format that those can read.

@@ -8,6 +8,7 @@ import { countUp, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import { wordsOf } from '../judge/node-calls.ts';
+import { owns } from '../tables.ts';
 import type { Observer, SimNode, WatchedCall } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { waive } from './operators.ts';
@@ -51,6 +52,7 @@ export class RecordWatch implements Observer {
 
   settled(node: SimNode): void {
     this.#look(node);
+    this.#renewPromises(node);
   }
 
   sending(node: SimNode, _link: unknown, { kind }: { readonly kind: string }): void {
@@ -120,6 +122,21 @@ export class RecordWatch implements Observer {
     countUp(this.moves, slots.includes(noted.slots) ? 'moves finished' : 'moves aborted');
   }
 
+  /** Begins the postponed promises of the slots that this node leads, and that no other node claims any more. */
+  #renewPromises(node: SimNode): void {
+    const { nodes, history } = this.#world;
+    const { guarantees } = history;
+    for (const [slot, generation] of guarantees.postponed) {
+      const { record, proposal, isLeading } = machineOf(node);
+      if (!isLeading || record?.phase !== 'on' || proposal !== null) return;
+      const isSole = nodes.every((one) => owns(one, slot) === (one === node));
+      if (!isSole || chosenRecord(this.#world, slot)?.lineage !== record.lineage) continue;
+      guarantees.postponed.delete(slot);
+      for (const one of [generation, record.generation]) guarantees.begin(slot, one);
+      this.#world.note('promised', `slot ${slot} again`, node);
+    }
+  }
+
   #look(node: SimNode): void {
     const { record, proposal, registers, savedRegisters, isLeading } = machineOf(node);
     if (this.#lasting.size > 0) this.#lasting.delete(dataIdOf(node));
@@ -146,11 +163,14 @@ export class RecordWatch implements Observer {
         .slotsOf(record)
         .difference(record.move?.slots ?? SlotSet.EMPTY);
       const slots = busySlots.filter((slot) => record.phase === 'on' && served.has(slot));
-      // A node that has accepted a loss may list slots that its shard has given away. It cannot renew their promise.
+      // A node that has accepted a loss may list slots that its shard has given away. Their promise waits until it has learned that.
       const isOutdated = (slot: number): boolean =>
         guarantees.periodOf(slot) === null &&
         (chosenRecord(world, slot)?.slotEpoch ?? 0) > record.slotEpoch;
-      for (const slot of slots) if (!isOutdated(slot)) guarantees.begin(slot, record.generation);
+      for (const slot of slots) {
+        if (isOutdated(slot)) guarantees.postponed.set(slot, record.generation);
+        else guarantees.begin(slot, record.generation);
+      }
     }
     for (const ambush of [...guarantees.ambushes]) ambush(node);
   }

@@ -6,6 +6,7 @@
 // that can no longer win an election.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
+import { RdbReader } from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
 import { bytesOf } from '../applications/line.ts';
 import { getOrAdd } from '../collections.ts';
@@ -106,6 +107,18 @@ export function* damageVolume(phases: Phases, slot: number): Story {
   yield* new VolumeDrill(world, [primary, ...replicas], slot).play();
 }
 
+/** The length of a string in an RDB file; 0 if it is missing. */
+function lengthIn(file: Uint8Array, key: string): number {
+  const reader = new RdbReader();
+  reader.push(file);
+  for (let event = reader.next(); event !== null; event = reader.next()) {
+    if (event.kind !== 'entry' || event.value.type !== 'string') continue;
+    const { keyBytes, keyStart, keyEnd, value } = event;
+    if (latin1(keyBytes, keyStart, keyEnd) === key) return value.end - value.start;
+  }
+  return 0;
+}
+
 class VolumeDrill {
   readonly #world: ClusterWorld;
   readonly #shard: readonly SimulatedNode[];
@@ -145,15 +158,19 @@ class VolumeDrill {
     const hasCrashed = yield* this.#stop([victim, ...others], dice.chance(0.5));
     damage(recent, earlier, dice, world);
     victim.start();
+    let loadedLength = 0;
     for (const node of others) {
       const delayMs = timeouts(world, dice, 0.01, 0.5);
-      world.after(delayMs + (isLate ? LATE_TIMEOUTS * this.#timeoutMs : 0), () => node.start());
+      world.after(delayMs + (isLate ? LATE_TIMEOUTS * this.#timeoutMs : 0), () => {
+        if (victim.isServing) loadedLength ||= this.#lengthAt(victim);
+        node.start();
+      });
     }
     if (mayRestore && !hasCrashed)
       yield* this.#goBack(what === 'gets much older data' ? 0 : recentLength, 'restored-file');
     const isOvertaken = (): boolean => isLate && this.#isOvertaken(others, intactOffset);
     yield this.#eventually(() => (isOvertaken() ? null : this.#gap()));
-    if (isOvertaken()) yield* this.#goBack(0, 'overtaken-copy');
+    if (isOvertaken()) yield* this.#goBack(loadedLength, 'overtaken-copy');
     yield* this.#write();
   }
 
@@ -171,7 +188,10 @@ class VolumeDrill {
       idOfPrimary(node) === this.#primary.id &&
       node.replication.offset >= offset;
     const hasFile = ({ appendDisk }: SimulatedNode): boolean =>
-      [...appendDisk.image().keys()].some((path) => path.includes('.set-aside-'));
+      [...appendDisk.image()].some(
+        ([path, bytes]) =>
+          path.includes('.set-aside-') && lengthIn(bytes, this.#key) >= this.#length,
+      );
     return this.#world.nodes.some(isRival) && intact.some(hasFile);
   }
 

@@ -13,6 +13,8 @@ export class Guarantees {
   readonly #lowest = new Map<number, number>();
   /** By slot: only a later generation than this one promises it again. */
   readonly #waived = new Map<number, number>();
+  /** By slot: a generation that promises it again as soon as only one shard claims it. */
+  readonly postponed: Map<number, number> = new Map();
 
   /** Identifies the present promise for a slot; null if there is none. */
   periodOf(slot: number): number | null {
@@ -31,6 +33,7 @@ export class Guarantees {
 
   /** An operator has given up the promise of this generation, and of all earlier ones. */
   waive(slot: number, generation: number): void {
+    this.postponed.delete(slot);
     const period = this.#periods.get(slot) ?? -1;
     const ends = generation >= (this.#lowest.get(slot) ?? -1);
     if (ends) this.#periods.delete(slot);

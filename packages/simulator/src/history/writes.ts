@@ -71,6 +71,8 @@ export class Writes implements Observer {
   /** Replicas that have everything from their paused primary, in a manual failover. */
   readonly #ready = new Set<SimNode>();
   readonly #manual = new Map<SimNode, FailoverMode>();
+  /** Claims that a takeover has made against an owner in another shard, until one of the two yields. */
+  readonly #takeovers = new Set<{ readonly node: SimNode; readonly slot: number }>();
   /** When a replica asked a primary for the handover, and when the primary gave it up. */
   readonly #asked = new Map<SimNode, number>();
   readonly #resumed = new Map<SimNode, number>();
@@ -172,6 +174,17 @@ export class Writes implements Observer {
         if (!this.#isRemoved(write) && !this.#hasHappened(write)) write.lost ??= 'durability';
         this.#noteCopies(write);
       }
+    }
+  }
+
+  settled(): void {
+    for (const takeover of this.#takeovers) {
+      const { node, slot } = takeover;
+      const isClaimed = ownSlots(node).has(slot);
+      const owner = this.#owners.get(slot) ?? node;
+      if (isClaimed && owner !== node && ownSlots(owner).has(slot)) continue;
+      this.#takeovers.delete(takeover);
+      if (isClaimed) this.keep(node, SlotSet.of(slot), 'admin');
     }
   }
 
@@ -320,8 +333,7 @@ export class Writes implements Observer {
       const former = holders.get(slot) ?? node;
       // The node does not know yet that the slot has left its shard. A takeover may win it nevertheless.
       if (ownSlots(former).has(slot) && !isOfSameShard(node, former)) {
-        const endangered = mode === 'takeover' ? this.of(slot) : [];
-        for (const write of endangered) if (!hasHappened(node, write)) write.lost ??= 'admin';
+        if (mode === 'takeover' && this.#bySlot.has(slot)) this.#takeovers.add({ node, slot });
         return;
       }
       holders.set(slot, node);
