@@ -22,6 +22,11 @@ function contextOf(output: Output, given: Arguments): Context {
       `--mutant: only 'npm run simulate' of the repository can build the rules with that bug`,
     );
   }
+  if (variable === undefined && process.argv.includes('--mutants')) {
+    output.complain(
+      `slotmesh: --mutants only works with 'npm run simulate' of the repository. These runs have the real rules`,
+    );
+  }
   const { name = null, options = {} } = JSON.parse(variable ?? '{}');
   const tracing = given.trace !== undefined && { onRun: writeTrace.bind(null, given.trace) };
   return { output, given, mutant: name, base: options, ...tracing };

@@ -149,6 +149,12 @@ describe('npm run simulate', () => {
     expect(stderr).toContain(message);
   });
 
+  it('warns that it cannot search for mutants', () => {
+    const { code, stderr } = simulate('--seed 1 --nodes 3 --quiet --mutants');
+    expect(code).toBe(0);
+    expect(stderr).toContain('These runs have the real rules');
+  });
+
   it('tells what there is', () => {
     const { code, stdout } = simulate('--help');
     expect(code).toBe(0);
