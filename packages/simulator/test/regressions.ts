@@ -193,6 +193,11 @@ const FALSE_ALARMS: readonly Regression[] = [
     what: 'N12: under full coverage, one broken link between the only two primaries stops both',
   },
   {
+    seed: 172_000_033,
+    settings: { judge: 'durable', configured: true },
+    what: 'A6: an UPDATE that had waited took some slots of a former primary, which then passed on the rest',
+  },
+  {
     seed: 164_000_052,
     settings: { judge: 'nodes', configured: true },
     what: 'C3: three replicas got TAKEOVER, and the winner had never reached its primary',

@@ -55,7 +55,12 @@ interface Claim {
   readonly slots: SlotSet;
 }
 
-function claimOf(message: BusMessage, topology: Topology): Claim | null {
+/** `held`: the UPDATEs that the node may handle just before this message. */
+function claimOf(
+  message: BusMessage,
+  topology: Topology,
+  held: readonly Claim[] = [],
+): Claim | null {
   const epochOf = (id: string): number => {
     const row = topology.find(id);
     return row === NO_NODE ? -1 : topology.configEpochOf(row);
@@ -70,8 +75,10 @@ function claimOf(message: BusMessage, topology: Topology): Claim | null {
   if (replicaOf === null) return { id, configEpoch, slots };
   // A former primary speaks for its successor, about its own slots.
   const row = topology.find(id);
-  const isOwner = row !== NO_NODE && slots.count > 0 && topology.slotsOf(row).equals(slots);
-  return isOwner ? { id: replicaOf, configEpoch, slots } : null;
+  if (row === NO_NODE || slots.count === 0) return null;
+  const owned = topology.slotsOf(row);
+  const left = held.reduce((rest, claim) => rest.difference(claim.slots), owned);
+  return owned.equals(slots) || left.equals(slots) ? { id: replicaOf, configEpoch, slots } : null;
 }
 
 /** A row of a table. Slot sets are immutable, so the same object means the same slots. */
@@ -135,7 +142,7 @@ class View {
   /** The node is about to handle a message. */
   receive(link: LinkId, message: BusMessage): Verdict {
     this.#countHeld();
-    const claim = claimOf(message, this.#topology);
+    const claim = claimOf(message, this.#topology, this.#held.get(link));
     const verdict = this.judgeClaim();
     if (verdict !== null) return verdict;
     if (claim !== null && message.kind === 'update' && !isProven(this.#node, link)) {
