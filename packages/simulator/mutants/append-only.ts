@@ -212,19 +212,6 @@ const ROWS: readonly Row[] = [
     seedsMean: 4,
   },
   {
-    name: 'failover-before-fsync',
-    breaks: 'A manual failover promotes a replica that has not synced the last writes.',
-    edit: {
-      file: 'failover/src/manual-failover.ts',
-      find: 'if (!this.#facts.isDurable()) return;',
-      replace: '',
-    },
-    options: runs(5, 'always', 'failover', 'hanging-disk'),
-    // P9 notices the lost write first if the former primary still has it.
-    foundBy: ['P10', 'P9'],
-    seedsMean: 8,
-  },
-  {
     name: 'promotion-empties-open-slots',
     breaks: 'An elected replica deletes the keys of slots that are moving.',
     edit: {
@@ -286,6 +273,19 @@ export const APPEND_ONLY: readonly Mutant[] = [
       },
     ],
     script: 'ask-waits-for-the-disk',
+  },
+  {
+    name: 'failover-before-fsync',
+    source: 'rule P10',
+    breaks: 'A manual failover promotes a replica that has not synced the last writes.',
+    edits: [
+      {
+        file: 'failover/src/manual-failover.ts',
+        find: 'if (!this.#facts.isDurable()) return;',
+        replace: '',
+      },
+    ],
+    script: 'handover-waits-for-the-disk',
   },
   {
     name: 'election-before-fsync',
