@@ -101,6 +101,8 @@ export class Side {
     }
     // Commands that a pause has held back run after UNPAUSE, and one of them may pause the clients again.
     for (let pauses = countCommands(steps, /^client pause/); pauses > 0; pauses--) {
+      // Otherwise UNPAUSE could overtake a PAUSE of the last step, which came on another connection.
+      await this.#control.ask();
       await this.#control.ask(['CLIENT', 'UNPAUSE']);
       await this.#control.ask();
     }
