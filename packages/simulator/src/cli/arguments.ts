@@ -13,7 +13,7 @@ export const COMMAND: string = isInstalled ? 'npx @slotmesh/simulator' : 'npm ru
 export interface Arguments
   extends Given<'seeds' | 'minutes' | 'from' | 'seed' | 'jobs', number>,
     Given<'script' | 'lost-writes' | 'mutant' | 'export' | 'trace' | 'replay', string>,
-    Given<'until-failure' | 'shrink' | 'brief' | 'quiet' | 'help', boolean> {
+    Given<'until-failure' | 'shrink' | 'mutants' | 'brief' | 'quiet' | 'help', boolean> {
   readonly settings: Settings;
 }
 

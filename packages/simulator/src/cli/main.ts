@@ -22,7 +22,7 @@ function contextOf(output: Output, given: Arguments): Context {
       `--mutant: only 'npm run simulate' of the repository can build the rules with that bug`,
     );
   }
-  if (variable === undefined && process.argv.includes('--mutants')) {
+  if (variable === undefined && given.mutants) {
     output.complain(
       `slotmesh: --mutants only works with 'npm run simulate' of the repository. These runs have the real rules`,
     );
