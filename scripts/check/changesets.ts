@@ -3,12 +3,19 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export function fixChangesets(root: string): void {
+/** The files of the changes that no release has yet. */
+export function pendingChangesets(root: string): string[] {
   const folder = join(root, '.changeset');
-  for (const name of readdirSync(folder).filter((one) => one.endsWith('.md'))) {
-    const text = readFileSync(join(folder, name), 'utf8');
+  return readdirSync(folder)
+    .filter((name) => name.endsWith('.md') && name !== 'README.md')
+    .map((name) => join(folder, name));
+}
+
+export function fixChangesets(root: string): void {
+  for (const file of pendingChangesets(root)) {
+    const text = readFileSync(file, 'utf8');
     const complete = withMainPackage(text);
-    if (complete !== text) writeFileSync(join(folder, name), complete);
+    if (complete !== text) writeFileSync(file, complete);
   }
 }
 

@@ -1,8 +1,9 @@
-// An app has its version in its code, because a program that bundles it has no package.json to read. It must match the manifest,
-// and so must the tag of the image in the StatefulSet, and the version of the chart.
+// An app has its version in its code, because a program that bundles it has no package.json to read. It follows the manifest,
+// and so do the tag of the image in the StatefulSet, and the version of the chart.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pendingChangesets } from './changesets.ts';
 import type { Finding } from './finding.ts';
 import type { Package } from './workspace.ts';
 
@@ -16,12 +17,18 @@ export function checkVersions(packages: readonly Package[], root: string): Findi
   return [...staleFiles(packages, root)].map(([file]) => ({
     file,
     line: 0,
-    message: 'does not have the version of package.json: run npm run fix',
+    message: 'has a stale version: run npm run fix',
   }));
 }
 
 export function fixVersions(packages: readonly Package[], root: string): void {
   for (const [file, text] of staleFiles(packages, root)) writeFileSync(join(root, file), text);
+}
+
+/** What programs print. With pending changesets it sorts after the `released` version, and before every possible next one. */
+export function buildVersion(released: string, root: string): string {
+  if (pendingChangesets(root).length === 0) return released;
+  return released.replace(/\d+$/, (patch) => `${Number(patch) + 1}-dev`);
 }
 
 /** Each with the text that it should have. */
@@ -33,7 +40,8 @@ function* staleFiles(packages: readonly Package[], root: string): Generator<[str
     if (name === 'slotmesh') places.set(STATEFUL_SET, IMAGE_TAG).set(CHART, CHART_VERSION);
     for (const [file, pattern] of places) {
       const text = readFileSync(join(root, file), 'utf8');
-      if (pattern.exec(text)?.[0] !== version) yield [file, text.replace(pattern, version)];
+      const wanted = file === source ? buildVersion(version, root) : version;
+      if (pattern.exec(text)?.[0] !== wanted) yield [file, text.replace(pattern, wanted)];
     }
   }
 }

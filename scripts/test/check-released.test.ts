@@ -16,6 +16,7 @@ import { checkPrograms, recordPrograms } from '../check/released/programs.ts';
 import { recordApi } from '../check/released/record-api.ts';
 import { findingsOf } from '../check/released/released.ts';
 import { parseSource } from '../check/source.ts';
+import { buildVersion } from '../check/versions.ts';
 import type { Package } from '../check/workspace.ts';
 import { useFolder } from '../testing/lifetimes.ts';
 
@@ -302,4 +303,13 @@ it('puts every changeset into the changelog of slotmesh, once', () => {
   const complete = `---\n'slotmesh': minor\n${rest}`;
   expect(withMainPackage(`---\n${rest}`)).toBe(complete);
   expect(withMainPackage(complete)).toBe(complete);
+});
+
+it('gives a build a later version than the release while a changeset is pending', () => {
+  const root = testFolder();
+  mkdirSync(join(root, '.changeset'));
+  writeFileSync(join(root, '.changeset/README.md'), '');
+  expect(buildVersion('1.2.9', root)).toBe('1.2.9');
+  writeFileSync(join(root, '.changeset/feature.md'), '');
+  expect(buildVersion('1.2.9', root)).toBe('1.2.10-dev');
 });

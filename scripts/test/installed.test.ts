@@ -108,7 +108,7 @@ describe('npx', () => {
 
   it('installs a command that says its version, and how each command is used', async () => {
     const program = join(project, 'node_modules/.bin/slotmesh');
-    expect(await inProject(program, '--version')).toMatch(/^slotmesh \d+\.\d+\.\d+$/m);
+    expect(await inProject(program, '--version')).toMatch(/^slotmesh \d+\.\d+\.\d+(-dev)?$/m);
     expect(await inProject(program, 'cluster', '--help')).toMatch(/^Usage: slotmesh cluster /);
   });
 });

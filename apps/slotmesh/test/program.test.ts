@@ -59,7 +59,7 @@ describe('slotmesh', () => {
   it('says its version, and lists its commands', async () => {
     expect(await start('--version').ended).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^slotmesh \d+\.\d+\.\d+\n$/),
+      stdout: expect.stringMatching(/^slotmesh \d+\.\d+\.\d+(-dev)?\n$/),
     });
     expect((await start('--help').ended).stdout).toMatch(/^ {2}cluster /m);
   });

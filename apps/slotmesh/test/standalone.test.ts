@@ -12,6 +12,7 @@ import { ask } from '../../../scripts/testing/clients/resp-connection.ts';
 import { downloadEnvironment } from '../../../scripts/testing/extra-certificates.ts';
 import { needProgram } from '../../../scripts/testing/installed.ts';
 import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { VERSION } from '../src/process/version.ts';
 import { describeBundlers } from './bundlers/suite.ts';
 import { endAll, Program } from './support/program.ts';
 
@@ -84,8 +85,7 @@ describe.each([
     expect(installed.filter((name) => !name.startsWith('.'))).toEqual(['slotmesh']);
     const sizeKb = Number.parseInt(await run(project, 'du', '-sk', 'node_modules'), 10);
     expect(sizeKb).toBeLessThanOrEqual(SIZE_KB_MAX);
-    const manifest = readFileSync(join(project, 'node_modules/slotmesh/package.json'), 'utf8');
-    expect(await run(project, bin, '--version')).toBe(`slotmesh ${JSON.parse(manifest).version}\n`);
+    expect(await run(project, bin, '--version')).toBe(`slotmesh ${VERSION}\n`);
   });
 
   it.for([['bun'], ['deno', 'run', '--allow-all']])('runs in %s', async (command, { skip }) => {

@@ -121,7 +121,7 @@ describe('a start', () => {
   it('says its version and its usage', async () => {
     for (const flag of ['-v', '--version']) {
       const { code, stdout } = await run([flag]).exit;
-      expect(stdout).toMatch(/^slotmesh server v=\d+\.\d+\.\d+ redis=7\.2\.4 node=v/);
+      expect(stdout).toMatch(/^slotmesh server v=\d+\.\d+\.\d+(-dev)? redis=7\.2\.4 node=v/);
       expect(code).toBe(0);
     }
     for (const flag of ['-h', '--help']) {

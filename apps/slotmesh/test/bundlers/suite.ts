@@ -1,7 +1,7 @@
 // The installed package in the bundles of applications. A bundle runs in a folder in which nothing is installed.
 // standalone.test.ts runs these tests, because it has the tarball.
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { linkPackages } from '../../../../scripts/check/examples.ts';
@@ -10,6 +10,7 @@ import { until } from '../../../../scripts/testing/eventually.ts';
 import { downloadEnvironment } from '../../../../scripts/testing/extra-certificates.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { freePort } from '../../../../scripts/testing/ports.ts';
+import { VERSION } from '../../src/process/version.ts';
 import { Program } from '../support/program.ts';
 import { database, everything, HOSTS, SITE } from './sources.ts';
 
@@ -68,14 +69,13 @@ export function describeBundlers(project: string): void {
         const [bundler, oneFile, output] = bundlers[name];
         const flags = ['--platform=node', `--format=${format}`, `${output}=${bundle}`, ...more];
         await run(sources, bundler, entry, oneFile, ...flags);
-        const manifest = readFileSync(join(project, 'node_modules/slotmesh/package.json'), 'utf8');
         expect(JSON.parse(await run(folder, process.execPath, bundle))).toEqual({
           bits: 3_000_000,
           json: '{"é":1}',
           script: '[1000000]',
           extension: 'hello',
           error: 'CommandError',
-          version: JSON.parse(manifest).version,
+          version: VERSION,
           certificate: '-----BEGIN CERTIFICATE-----',
           proxy: true,
           workers: 'WORKER',
