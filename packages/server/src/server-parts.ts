@@ -8,6 +8,7 @@ import type { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import type { Config } from './config/config.ts';
 import type { DirectiveName } from './config/table/names.ts';
+import type { LostWrites } from './lost-writes/lost-writes.ts';
 import type { SlotExports } from './migration/slot-exports.ts';
 import type { Persistence } from './persistence/persistence.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
@@ -52,6 +53,8 @@ export interface ServerParts {
   readonly processor: CommandProcessor;
   readonly replication: NodeReplication;
   readonly persistence: Persistence;
+  /** @internal */
+  readonly lostWrites: LostWrites;
   readonly exports: SlotExports;
   readonly keyspace: Keyspace;
   readonly cluster: ClusterNode | null;

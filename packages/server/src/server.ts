@@ -16,6 +16,7 @@ import type { Config } from './config/config.ts';
 import type { DirectiveName } from './config/table/names.ts';
 import { checkSyncSettings } from './definitions/settings.ts';
 import { loadFirstData } from './first-data.ts';
+import { LostWrites } from './lost-writes/lost-writes.ts';
 import { KeyTransfers } from './migration/key-transfers.ts';
 import { listConnection } from './migration/listed-connection.ts';
 import { SlotExports } from './migration/slot-exports.ts';
@@ -53,6 +54,8 @@ export class Server implements ServerParts {
   readonly processor: CommandProcessor;
   readonly replication: NodeReplication;
   readonly persistence: Persistence;
+  /** The writes that this node has given up. @internal */
+  readonly lostWrites: LostWrites;
   /** Atomic migrations of slots to other nodes. */
   readonly exports: SlotExports;
   readonly keyspace: Keyspace;
@@ -145,6 +148,13 @@ export class Server implements ServerParts {
       snapshotTime,
     });
     this.#barrier.add(this.#appendOnly.feed);
+    this.lostWrites = new LostWrites({
+      ...runtime,
+      persistence: this.persistence,
+      processor: () => this.processor,
+      runId: this.#runId,
+      watcher: instruments.data ?? null,
+    });
     this.replication = new NodeReplication({
       ...runtime,
       host: this.security.hostFor('tls-replication'),
@@ -301,6 +311,7 @@ export class Server implements ServerParts {
       checkSentinelSettings(this.config);
       if (isCluster) this.#startCluster();
       this.#listen();
+      this.lostWrites.start();
       loading?.();
       const parts = {
         server: this,
@@ -461,6 +472,7 @@ export class Server implements ServerParts {
     this.security.close();
     this.#appendOnly.close();
     this.replication.close();
+    this.lostWrites.close();
     this.#transfers.close();
     this.exports.close();
     this.persistence.close(() => {

@@ -59,6 +59,14 @@ export interface DataWatcher {
   emptied(): void;
   /** A snapshot of the primary is the data set now. */
   loaded(): void;
+  /** The node gives up its writes after the fork, and keeps no file of them. The data still have them. @internal */
+  lostWritesCounted?(given: {
+    readonly historyId: string;
+    readonly offset: number;
+    readonly forkOffset: number | null;
+  }): void;
+  /** The bound is about to remove this file of lost writes. It can still be read. @internal */
+  lostWritesRemoving?(path: string): void;
 }
 
 /** What a simulation attaches to a server to watch it. A server in production has none. */

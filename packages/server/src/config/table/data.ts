@@ -13,6 +13,7 @@ import {
   integer,
   LONG_MAX,
   memory,
+  memoryOrAuto,
   textOrEmpty,
   ULONG_MAX,
 } from './kinds.ts';
@@ -73,6 +74,7 @@ export const DATA_DIRECTIVES = [
   directive('aof-timestamp-enabled', bool('no'), { used }),
   directive('aof-disable-auto-gc', bool('no'), { used }),
   directive('slotmesh-aof-history-seconds', integer(0, 0, INT_MAX), { used }),
+  directive('slotmesh-lost-writes-max-size', memoryOrAuto(), { used }),
 
   directive('maxmemory', memory(MEMORY.maxMemoryBytes, 0, ULONG_MAX), { used }),
   directive(

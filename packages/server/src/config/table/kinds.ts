@@ -121,6 +121,18 @@ export function memory(
   return [single(parse, (value) => formatMemory(BigInt(value))), String(standard)];
 }
 
+/** A size in bytes, or `auto`, which is the default. */
+export function memoryOrAuto(): KindAndStandard {
+  const parse = (text: string) => {
+    if (text.toLowerCase() === 'auto') return 'auto';
+    const bytes = /^\d/.test(text) ? parseMemory(text) : null;
+    if (bytes === null) throw new DirectiveError('argument must be a memory value or auto');
+    return String(within(bytes, 0n, LONG_MAX));
+  };
+  const line = (value: string) => (value === 'auto' ? value : formatMemory(BigInt(value)));
+  return [single(parse, line), 'auto'];
+}
+
 /** A size in bytes, or a percentage up to 100. */
 export function memoryOrPercent(standard: number): KindAndStandard {
   const parse = (text: string) => {

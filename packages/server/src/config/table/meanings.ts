@@ -202,6 +202,8 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'Seconds without replicas after which a primary frees the backlog. 0 means never.',
     'repl-timeout': 'Seconds of silence that end a replication link or an atomic migration.',
     'repl-ping-replica-period': 'Seconds between the PINGs of a primary to its replicas.',
+    'slotmesh-lost-writes-max-size':
+      'The space for the files of [lost writes](lost-writes.md#space). The oldest go first, and 0 keeps none.',
     'repl-diskless-sync': 'Streams a snapshot to replicas without writing it to a file first.',
     'repl-diskless-sync-delay':
       'Seconds for which such a snapshot waits, so that more replicas can share it.',

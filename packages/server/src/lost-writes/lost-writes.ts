@@ -1,0 +1,244 @@
+// The store of the writes that this node has given up. It keeps the commands after the fork where the node still has them, and
+// otherwise the whole copy. The folder `copies` decides when a node gives writes up.
+
+import type { CommandProcessor } from '@slotmesh/commands/internal';
+import { runTask } from '@slotmesh/machine/internal';
+import type { Config } from '../config/config.ts';
+import { type Steps, waitFor } from '../persistence/aof/steps.ts';
+import type { Persistence } from '../persistence/persistence.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
+import type { FileDone, FolderEntry, Host, Log } from '../runtime/host.ts';
+import type { DataWatcher } from '../runtime/instruments.ts';
+import { Draft } from './draft.ts';
+import { beyondBound, fileName, type KeptFile, keptFiles, type Loss } from './kept-files.ts';
+import { fromStream, type GivenUp, pause, wholeCopy } from './sources.ts';
+
+const BOUND = 'slotmesh-lost-writes-max-size';
+const SCRIPT_POLL_MS = 100;
+const CANCELLED = new Error('cancelled');
+
+export interface LostWritesParts {
+  readonly host: Host;
+  readonly config: Config;
+  readonly log: Log;
+  readonly persistence: Persistence;
+  readonly processor: () => CommandProcessor;
+  readonly runId: string;
+  readonly watcher: DataWatcher | null;
+}
+
+type Covered = Pick<KeptFile, 'position' | 'forkOffset'>;
+
+export class LostWrites {
+  readonly #parts: LostWritesParts;
+  /** Since the start. `unsaved`: losses that got no file. `removed`: files that the bound has removed. */
+  readonly #counts = { commands: 0, copies: 0, unsaved: 0, removed: 0 };
+  readonly #removing = new Set<string>();
+  #last: Covered | null = null;
+  #draftCount = 0;
+  #isClosed = false;
+
+  constructor(parts: LostWritesParts) {
+    this.#parts = parts;
+    parts.config.onChange([BOUND], () => {
+      // CONFIG SET may still take the value back, if another of its directives fails.
+      parts.host.time.soon(() => this.#applyBound());
+      return null;
+    });
+  }
+
+  /** Removes half-written files, and those beyond the bound. */
+  start(): void {
+    for (const { name } of this.#entriesOrNone()) {
+      if (!name.startsWith(this.#stem) || !/\.tmp-[\da-f-]+$/.test(name)) continue;
+      this.#remove(name, (failure) => {
+        if (failure !== null) return;
+        this.#parts.log.notice(`Removed ${name}: a process that is gone has left it half written`);
+      });
+    }
+    this.#applyBound();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  // ---- keeping -----------------------------------------------------------------------------------------------------
+
+  /**
+   * The data must not change until `done`, which may be called at once, and is not called after `cancel`. `isKept`: the node may
+   * drop the writes, because their file is synced or none is needed. Otherwise the cause is logged, and the caller tries again later.
+   */
+  keep(given: GivenUp, done: (isKept: boolean) => void): { cancel(): void } {
+    let isCancelled = false;
+    const isOver = () => isCancelled || this.#isClosed;
+    runTask(
+      this.#keep(given),
+      (wait, resume) => wait((failure) => resume(isOver() ? CANCELLED : failure)),
+      () => done(true),
+      (error) => {
+        if (isOver()) return;
+        this.#parts.log.warning(
+          `Can't save the writes that this node has to give up in ${this.#pathOf('')}: ${fileFailureText(error)}. It synchronizes when that has worked. Repair the disk or free space on it. To drop these writes and all saved ones instead, use CONFIG SET ${BOUND} 0`,
+        );
+        done(false);
+      },
+    );
+    return {
+      cancel: () => {
+        isCancelled = true;
+      },
+    };
+  }
+
+  *#keep(given: GivenUp): Steps {
+    const { host, persistence, processor } = this.#parts;
+    const { forkOffset } = given;
+    const position = `${given.offset}-${given.historyId.slice(0, 8)}`;
+    const covers = (known: Covered): boolean =>
+      known.position === position && (known.forkOffset ?? -1) <= (forkOffset ?? -1);
+    if (this.#last !== null && covers(this.#last)) return;
+    const known = this.#bytesMax > 0 ? this.#files().find(covers) : undefined;
+    if (known !== undefined) return yield* this.#adopt(known, given);
+    const save = (source: (draft: Draft) => Steps<Loss | null>) =>
+      this.#save(given, position, source);
+    if (yield* save((draft) => fromStream(given, draft, host.time))) return;
+    while (processor().availability.isBusy) yield* pause(host.time, SCRIPT_POLL_MS);
+    const { databases, code } = processor().dataset;
+    const isEmpty =
+      databases.every(({ size }) => size === 0) && [...code.libraryCodes].length === 0;
+    if (isEmpty && forkOffset === null) return;
+    yield* save((draft) => wholeCopy(persistence, draft, host.time));
+  }
+
+  /** An earlier attempt has written the file, but may have ended before its name was durable. */
+  *#adopt(known: KeptFile, given: GivenUp): Steps {
+    const { name, sizeBytes, position, forkOffset } = known;
+    yield* waitFor((done) =>
+      this.#parts.host.files.folders?.openAppend(this.#pathOf(name), sizeBytes, (file, failure) => {
+        file?.close();
+        done(failure);
+      }),
+    );
+    const count = known.count ?? 0;
+    const loss: Loss =
+      forkOffset === null ? { kind: 'copy', count } : { kind: 'commands', count, forkOffset };
+    this.#report(given, position, loss, name);
+  }
+
+  /** Returns false if the source does not have the writes. */
+  *#save(
+    given: GivenUp,
+    position: string,
+    source: (draft: Draft) => Steps<Loss | null>,
+  ): Steps<boolean> {
+    const { host, runId } = this.#parts;
+    const path = this.#pathOf(`${this.#stem}.tmp-${runId.slice(0, 8)}-${this.#draftCount++}`);
+    const draft = new Draft(host.files.folders, path, this.#bytesMax);
+    try {
+      const loss = yield* source(draft);
+      if (loss === null) return false;
+      if (loss.kind === 'commands' && loss.count === 0) return true;
+      const name = draft.fits ? fileName(this.#stem, position, loss) : null;
+      if (name !== null) yield* draft.finish(this.#pathOf(name));
+      this.#report(given, position, loss, name);
+      return true;
+    } finally {
+      draft.discard();
+    }
+  }
+
+  /** `name` is null if the loss has no file. */
+  #report(given: GivenUp, position: string, loss: Loss, name: string | null): void {
+    const { log, watcher } = this.#parts;
+    const isCopy = loss.kind === 'copy';
+    this.#last = { position, forkOffset: isCopy ? null : loss.forkOffset };
+    if (isCopy) this.#counts.copies++;
+    else this.#counts.commands += loss.count;
+    const plural = loss.count === 1 ? '' : 's';
+    const what = isCopy
+      ? `This node gives up its copy of ${loss.count} key${plural}, which may have writes that its primary lacks`
+      : `This node gives up ${loss.count} write${plural} that its primary lacks`;
+    if (name === null) {
+      this.#counts.unsaved++;
+      const why = this.#bytesMax > 0 ? 'the file would be too large' : 'this node keeps no files';
+      log.warning(`${what}. Not saved, because ${why}: see ${BOUND}`);
+      watcher?.lostWritesCounted?.(given);
+    } else {
+      log.warning(`${what}. Saved in ${this.#pathOf(name)}: see \`slotmesh lost-writes\``);
+      this.#applyBound(name);
+    }
+  }
+
+  // ---- the bound ---------------------------------------------------------------------------------------------------
+
+  get #bound(): number | 'auto' {
+    const text = this.#parts.config.text(BOUND);
+    return text === 'auto' ? text : Number(text);
+  }
+
+  /** The limit for a new file. */
+  get #bytesMax(): number {
+    const { config, host } = this.#parts;
+    if (host.files.folders === undefined) return 0;
+    if (this.#bound !== 'auto') return this.#bound;
+    const saves = config.text('save') !== '' && config.text('dbfilename') !== '';
+    return saves || config.isOn('appendonly') ? Number.POSITIVE_INFINITY : 0;
+  }
+
+  /** `newest` counts as the newest file, even if the clock was set back. */
+  #applyBound(newest?: string): void {
+    if (this.#isClosed) return;
+    const { log, watcher } = this.#parts;
+    const files = this.#files()
+      .filter(({ name }) => !this.#removing.has(name))
+      .sort((a, b) => Number(a.name === newest) - Number(b.name === newest));
+    for (const { name, sizeBytes } of beyondBound(files, this.#bound)) {
+      const path = this.#pathOf(name);
+      watcher?.lostWritesRemoving?.(path);
+      log.warning(
+        `Removing the lost writes in ${path} (${sizeBytes} bytes) to stay within ${BOUND}`,
+      );
+      this.#remove(name, (failure) => {
+        if (failure === null) this.#counts.removed++;
+      });
+    }
+  }
+
+  // ---- the folder --------------------------------------------------------------------------------------------------
+
+  get #stem(): string {
+    return `${this.#parts.config.text('dbfilename') || 'dump.rdb'}.set-aside`;
+  }
+
+  #pathOf(name: string): string {
+    return this.#parts.host.files.resolve(this.#parts.config.text('dir'), name);
+  }
+
+  #entries(): readonly FolderEntry[] {
+    return this.#parts.host.files.folders?.list(this.#pathOf('')) ?? [];
+  }
+
+  /** For upkeep, which must not stop a node whose folder cannot be read. */
+  #entriesOrNone(): readonly FolderEntry[] {
+    try {
+      return this.#entries();
+    } catch {
+      return [];
+    }
+  }
+
+  #files(): KeptFile[] {
+    return keptFiles(this.#stem, this.#entriesOrNone());
+  }
+
+  #remove(name: string, done: FileDone): void {
+    const { host, log } = this.#parts;
+    this.#removing.add(name);
+    host.files.folders?.remove(this.#pathOf(name), (failure) => {
+      this.#removing.delete(name);
+      if (failure !== null) log.warning(`Can't remove ${name}: ${fileFailureText(failure)}`);
+      done(failure);
+    });
+  }
+}
