@@ -76,7 +76,7 @@ export function openCluster(
   }
   const path = server.path('cluster-config-file');
   const file = openTableFile(host, path, newRandom(host), config.isOn('tls-cluster'));
-  const roles = new RoleChanges({ server, upkeep, log, watcher: instruments.data });
+  const roles = new RoleChanges({ server, upkeep, host, log, watcher: instruments.data });
   let cluster: ClusterNode;
   try {
     const topology = firstTable(

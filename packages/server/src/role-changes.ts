@@ -4,16 +4,11 @@ import type { RoleEffect } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
 import type { NodeAddress } from '@slotmesh/topology';
-import type { Log } from './runtime/host.ts';
+import { LostSlots, type LostSlotsParts } from './lost-slots.ts';
 import type { DataWatcher } from './runtime/instruments.ts';
 import { replicationPort } from './security/node-ports.ts';
-import type { ServerParts } from './server-parts.ts';
-import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 
-export interface RoleChangesParts {
-  readonly server: ServerParts;
-  readonly upkeep: KeyUpkeep;
-  readonly log: Log;
+export interface RoleChangesParts extends LostSlotsParts {
   readonly watcher: DataWatcher | undefined;
 }
 
@@ -24,10 +19,14 @@ interface Primary {
 
 export class RoleChanges {
   readonly #parts: RoleChangesParts;
+  readonly #lostSlots: LostSlots;
+  /** Whether this node had its primary's stream until its last promotion. */
+  #wasLinked = false;
   #primary: Primary | null = null;
 
   constructor(parts: RoleChangesParts) {
     this.#parts = parts;
+    this.#lostSlots = new LostSlots(parts);
     parts.server.config.onChange(['tls-replication'], () => {
       if (this.#primary !== null) this.#follow(this.#primary);
       return null;
@@ -42,34 +41,26 @@ export class RoleChanges {
   }
 
   slotsLost(slots: readonly number[], deleteKeys: boolean): void {
-    const { server, upkeep, log, watcher } = this.#parts;
+    const { server, watcher } = this.#parts;
     server.processor.dropShardSubscriptions(SlotSet.from(slots));
     server.exports.slotsLost();
     // A deletion during the first load would reach no file. The rules look for the keys of others when it has finished.
     if (!deleteKeys || (server.state === 'starting' && server.persistence.isLoading)) return;
     const leaving = slots.filter((slot) => !server.cluster?.durable?.moves.keepsSlot(slot));
     watcher?.deleting(leaving);
-    const countIn = (slot: number): number =>
-      server.keyspace.databases.reduce((sum, database) => sum + database.countInSlot(slot), 0);
-    const filled = leaving.filter((slot) => countIn(slot) > 0);
-    if (filled.length === 0) return;
-    const count = filled.reduce((sum, slot) => sum + countIn(slot), 0);
-    const more = filled.length > 1 ? ` and ${filled.length - 1} more` : '';
-    log.notice(
-      `Deleting keys in dirty slot ${filled[0]}${more}: ${count} keys are served elsewhere now`,
-    );
-    server.processor.moves.leave(filled);
-    upkeep.run();
+    this.#lostSlots.deleteKeys(leaving);
   }
 
   carryOut(effect: RoleEffect): void {
-    const { replication, processor, clocks, config } = this.#parts.server;
+    const { replication, processor, clocks, config, exports, keyspace } = this.#parts.server;
     switch (effect.kind) {
       case 'follow':
         this.#follow(effect);
         break;
       case 'promote':
         this.#primary = null;
+        this.#wasLinked = replication.isLinkUp;
+        exports.handedOver = SlotSet.EMPTY;
         replication.followNobody();
         break;
       case 'pauseWrites': {
@@ -85,6 +76,10 @@ export class RoleChanges {
         processor.resumeWrites('failover');
         break;
       case 'emptyData':
+        // This may be the last copy. The snapshot outlives the keys, so the operator's command need not wait.
+        if (!this.#wasLinked && keyspace.databases.some(({ size }) => size > 0)) {
+          this.#lostSlots.save(SlotSet.ALL, () => undefined);
+        }
         this.#parts.watcher?.deleting('all');
         processor.dataset.discard();
         // Replicas with the old data must not continue from here.

@@ -182,6 +182,7 @@ export class Server implements ServerParts {
       ...runtime,
       host: this.security.hostFor('tls-replication'),
       cluster: () => this.#cluster as ClusterNode,
+      hasKeys: (slot) => this.keyspace.databases.some((one) => one.countInSlot(slot) > 0),
       readSlots: (slots) => this.processor.readSlots(slots),
       listConnection: (connection, killed) => {
         const entry = { id: this.clients.nextId(), nowMs: host.time.wallMs() };

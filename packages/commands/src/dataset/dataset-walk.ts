@@ -17,10 +17,10 @@ const HUGE_BYTES: number = 4 * 1024 * 1024;
 /** An entry counts as one entry of a step, and as one more for this many bytes. */
 export const BYTES_PER_ENTRY = 1024;
 
-/** The number of keys in a snapshot, which has those of hidden slots too. */
-export function countKeys(database: Database): number {
-  let count = database.size;
-  for (const slot of database.hiddenSlots) count += database.countInSlot(slot);
+/** The number of keys in a snapshot, which has those of hidden slots too. `slots`: it has only these. */
+export function countKeys(database: Database, slots?: ReadonlySet<number>): number {
+  let count = slots === undefined ? database.size : 0;
+  for (const slot of slots ?? database.hiddenSlots) count += database.countInSlot(slot);
   return count;
 }
 
@@ -57,6 +57,7 @@ export class DatasetWalk {
     { blocks }: Collections,
     take: TakeEntry,
     isHurried: () => boolean,
+    slots?: ReadonlySet<number>,
   ) {
     this.#types = types;
     this.#take = take;
@@ -64,10 +65,10 @@ export class DatasetWalk {
     this.#waiting = new KeptEntries(blocks);
     this.#huge = new KeptEntries(blocks);
     for (const [number, database] of databases.entries()) {
-      const count = countKeys(database);
+      const count = countKeys(database, slots);
       if (count === 0) continue;
       this.keyCount += count;
-      this.#snapshots.push(database.snapshot(null, (entry) => this.#visit(number, entry)));
+      this.#snapshots.push(database.snapshot(slots ?? null, (entry) => this.#visit(number, entry)));
     }
   }
 

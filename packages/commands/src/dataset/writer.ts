@@ -34,6 +34,8 @@ export interface DatasetWriterOptions {
   readonly slotImports?: readonly NamedSlots[];
   /** The record of an import; empty if there is none. @internal */
   readonly importRecord?: string;
+  /** Only the keys of these slots. @internal */
+  readonly slots?: ReadonlySet<number>;
   /** `rdbchecksum`; true unless told otherwise. */
   readonly checksum?: boolean;
   /** Default: `redis`. */
@@ -116,7 +118,8 @@ export class DatasetWriter {
     this.#slices = this.#codeSlices([...scripts], [...functions]);
     this.#writeSlice();
     for (const [number, database] of databases.entries()) {
-      this.#sizes.set(number, [countKeys(database), database.expiringCount]);
+      const count = countKeys(database, options.slots);
+      this.#sizes.set(number, [count, Math.min(count, database.expiringCount)]);
     }
     this.#walk = new DatasetWalk(
       types,
@@ -124,6 +127,7 @@ export class DatasetWriter {
       collections,
       (database, entry, sizeBytes) => this.#takeEntry(database, entry, sizeBytes),
       () => this.isHurried,
+      options.slots,
     );
     this.#memory = options.memory;
     this.#memory?.holders.add(this);

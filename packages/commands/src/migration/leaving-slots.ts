@@ -11,6 +11,8 @@ const NAMED_PER_STEP = 1024;
 
 export class LeavingSlots {
   slots: SlotSet = SlotSet.EMPTY;
+  /** Those of {@link slots} whose keys have to be saved first. */
+  held: SlotSet = SlotSet.EMPTY;
   readonly #server: Services;
   readonly #changed: () => void;
 
@@ -24,12 +26,23 @@ export class LeavingSlots {
     this.#set(this.slots.union(SlotSet.from(slots)));
   }
 
+  /** Hides the keys of these slots, and keeps them until {@link release}, or until a command needs their slot. */
+  hold(slots: SlotSet): void {
+    this.held = this.held.union(slots);
+    this.add(slots);
+  }
+
+  release(slots: SlotSet): void {
+    this.held = this.held.difference(slots);
+  }
+
   clear(): void {
     if (this.isActive) this.#set(SlotSet.EMPTY);
   }
 
   #set(slots: SlotSet): void {
     this.slots = slots;
+    if (this.held.count > 0) this.held = this.held.intersection(slots);
     this.#changed();
   }
 
@@ -50,8 +63,8 @@ export class LeavingSlots {
     if (!this.isActive || isBusy || replaySession !== null) return 0;
     server.nowMs = server.ports.clock.wallMs();
     let done = 0;
-    while (done < limit && this.isActive) {
-      const slot = this.slots.first;
+    while (done < limit && this.slots.count > this.held.count) {
+      const slot = (this.held.count > 0 ? this.slots.difference(this.held) : this.slots).first;
       const counts = server.databases.map((database) => database.countInSlot(slot));
       const count = counts.reduce((sum, one) => sum + one);
       if (count <= limit - done) {

@@ -98,9 +98,10 @@ export class SlotImports implements KeyObserver {
     return [...this.#active].some((one) => one.name === name);
   }
 
-  /** Whether many keys of these slots are still being deleted in slices. {@link begin} would delete them in one step. */
+  /** Whether keys of these slots are still being saved, or many are being deleted in slices. {@link begin} would delete them in one step. */
   isDeleting(slots: SlotSet): boolean {
-    return this.#areSlowToDelete(this.#moves.leavingSlots.slots.intersection(slots));
+    const { held, slots: leaving } = this.#moves.leavingSlots;
+    return held.intersects(slots) || this.#areSlowToDelete(leaving.intersection(slots));
   }
 
   #areSlowToDelete(slots: SlotSet): boolean {

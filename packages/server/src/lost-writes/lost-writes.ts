@@ -79,7 +79,7 @@ export class LostWrites {
       (error) => {
         if (isOver()) return;
         this.#parts.log.warning(
-          `Can't save the writes that this node has to give up in ${this.#pathOf('')}: ${fileFailureText(error)}. It synchronizes when that has worked. Repair the disk or free space on it. To drop these writes and all saved ones instead, use CONFIG SET ${BOUND} 0`,
+          `Can't save the writes that this node has to give up in ${this.#pathOf('')}: ${fileFailureText(error)}. ${given.slots ? '' : 'It synchronizes when that has worked. '}Repair the disk or free space on it. To drop these writes and all saved ones instead, use CONFIG SET ${BOUND} 0`,
         );
         done(false);
       },
@@ -107,8 +107,8 @@ export class LostWrites {
     const { databases, code } = processor().dataset;
     const isEmpty =
       databases.every(({ size }) => size === 0) && [...code.libraryCodes].length === 0;
-    if (isEmpty && forkOffset === null) return;
-    yield* save((draft) => wholeCopy(persistence, draft, host.time));
+    if (isEmpty && forkOffset === null && !given.slots) return;
+    yield* save((draft) => wholeCopy(persistence, draft, host.time, given.slots));
   }
 
   /** An earlier attempt has written the file, but may have ended before its name was durable. */
@@ -157,7 +157,7 @@ export class LostWrites {
     else this.#counts.commands += loss.count;
     const plural = loss.count === 1 ? '' : 's';
     const what = isCopy
-      ? `This node gives up its copy of ${loss.count} key${plural}, which may have writes that its primary lacks`
+      ? `This node gives up its copy of ${loss.count} key${plural}, which may have writes that ${given.slots ? 'the owner of their slots' : 'its primary'} lacks`
       : `This node gives up ${loss.count} write${plural} that its primary lacks`;
     if (name === null) {
       this.#counts.unsaved++;

@@ -1,6 +1,7 @@
 // Where the content of a file of lost writes comes from. Each source works in slices, so that the node keeps answering.
 
 import { AofError, AofReader } from '@slotmesh/aof';
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import { type Steps, waitFor } from '../persistence/aof/steps.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import { SnapshotSource } from '../persistence/snapshot-source.ts';
@@ -22,6 +23,8 @@ export interface GivenUp {
   readonly earlier?: readonly HistoryEnd[];
   /** The replication stream after the fork, and the database that is selected there. The bytes must not change until the end. */
   readonly stream: { readonly database: number; readonly chunks: readonly Uint8Array[] } | null;
+  /** The node gives up the keys of these slots. Unless a script is paused, their snapshot opens at once. */
+  readonly slots?: SlotSet;
 }
 
 export function lineOf({ earlier = [], historyId, offset }: GivenUp): HistoryEnd[] {
@@ -67,8 +70,13 @@ export function* fromStream(given: GivenUp, draft: Draft, time: HostTime): Steps
   return { kind: 'commands', count: file.count, forkOffset };
 }
 
-export function* wholeCopy(persistence: Persistence, draft: Draft, time: HostTime): Steps<Loss> {
-  const writer = persistence.openSnapshot();
+export function* wholeCopy(
+  persistence: Persistence,
+  draft: Draft,
+  time: HostTime,
+  slots?: SlotSet,
+): Steps<Loss> {
+  const writer = slots ? persistence.openSlots(slots) : persistence.openSnapshot();
   const source = new SnapshotSource(writer, time, persistence.keyDelayMs);
   try {
     while (draft.fits) {

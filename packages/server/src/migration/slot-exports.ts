@@ -20,9 +20,12 @@ export interface SlotExportsParts
   readonly config: Config;
   readonly log: Log;
   readonly heartbeat: Heartbeat;
+  readonly hasKeys: (slot: number) => boolean;
 }
 
 export class SlotExports implements SlotExportPort {
+  /** Slots that a target has taken with all keys, until the deletion of the keys here begins. @internal */
+  handedOver: SlotSet = SlotSet.EMPTY;
   readonly #parts: SlotExportsParts;
   readonly #active = new Set<OutgoingMigration>();
   /** Migrations that are over and still shown, newest first. */
@@ -101,6 +104,10 @@ export class SlotExports implements SlotExportPort {
       if (!one.watch()) continue;
       this.#active.delete(one);
       const facts = one.facts();
+      if (facts.state === 'success') {
+        const filled = SlotSet.from([...one.slots].filter(this.#parts.hasKeys));
+        this.handedOver = this.handedOver.union(filled);
+      }
       this.#history.unshift(facts);
       this.#trimHistory();
       const reason = facts.message === '' ? '' : `: ${facts.message}`;

@@ -293,6 +293,16 @@ export class Persistence implements PersistencePort {
     return this.#bound.watch('the snapshot for replicas', this.#openDataFile(content));
   }
 
+  /** Opens a snapshot of the keys of some slots. It belongs to no history. */
+  openSlots(slots: Iterable<number>): DatasetWriter {
+    const { keyspace, types, databases } = this.#parts;
+    const writer = new DatasetWriter(types(), databases(), keyspace.collections, {
+      slots: new Set(slots),
+      memory: keyspace.snapshotMemory,
+    });
+    return this.#bound.watch('the snapshot of lost slots', writer);
+  }
+
   #openDataFile(content: SnapshotContent): DatasetWriter {
     const history = this.#parts.savedHistory();
     this.finalHistory = this.isEnding ? history : null;

@@ -20,7 +20,7 @@ import { firstFault } from './invariant.ts';
 
 export const DATA_RULES: readonly Invariant[] = [
   // A key in a slot of another node cannot be read, and reappears when the node gets the slot back. So a node that loses a slot to another
-  // node deletes its keys.
+  // node deletes its keys, as soon as it has saved those that it has not migrated.
   //
   // DELSLOTS keeps the keys of a slot, as in Redis, so these slots are excepted until the node owns them again or restarts. A replica
   // receives such keys from its primary, and keeps them when it is promoted.
@@ -55,7 +55,7 @@ export const DATA_RULES: readonly Invariant[] = [
             seen.set(node, { revision: topology.revision, isChecked: false });
             return null;
           }
-          if (data.size === 0 || last.isChecked) return null;
+          if (data.size === 0 || last.isChecked || node.isSavingSlots) return null;
           last.isChecked = true;
           const those = released.get(node);
           if (!isPrimary(node)) {

@@ -144,6 +144,8 @@ export interface SimNode {
   readonly data: NodeData;
   /** It has dropped its data and is loading those of its primary. */
   readonly isLoading: boolean;
+  /** It hides keys of slots that it has lost, until they are in a file. */
+  readonly isSavingSlots?: boolean;
   /** It is a primary with durable writes: its replies wait for the members of its shard. */
   readonly holdsReplies?: boolean;
   /** Its users and libraries of functions. Missing in a kind of node that has none. */
@@ -401,6 +403,10 @@ export interface Observer {
   dataReplaced?(node: SimNode, position: Position | null): void;
   /** Keys are about to be deleted, because their slots belong to another node or the node must be empty. */
   deleting?(node: SimNode, slots: readonly number[] | 'all'): void;
+  /** The node gives up writes, and has counted them without a file. It still has them. */
+  lossCounted?(node: SimNode): void;
+  /** A fault is about to delete the data files of the node. */
+  losingFiles?(node: SimNode): void;
 }
 
 /** Passes an event on to all observers that handle it. */

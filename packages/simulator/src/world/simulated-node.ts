@@ -394,6 +394,10 @@ export class SimulatedNode implements SimNode {
     return this.server.persistence.isLoading;
   }
 
+  get isSavingSlots(): boolean {
+    return this.server.processor.moves.leavingSlots.held.count > 0;
+  }
+
   isArriving(slot: number): boolean {
     const [{ hiddenSlots }] = this.server.keyspace.databases;
     return hiddenSlots.has(slot) || this.topology.importingSlots.has(slot);
@@ -431,6 +435,7 @@ export class SimulatedNode implements SimNode {
   }
 
   loseDataFile(): void {
+    this.#world.tell('losingFiles', this);
     this.fileLossCount++;
     for (const path of this.appendDisk.image().keys()) this.appendDisk.put(path, null);
     this.dataDisk.files.put(DATA_FILE, null);

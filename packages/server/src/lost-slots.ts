@@ -1,0 +1,81 @@
+// What a primary does with the keys of slots that belong to another shard. After a migration the owner has them, so they are deleted.
+// In any other case they may hold acknowledged writes that the owner lacks. They stay, hidden, until they are saved as lost writes.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { sumOver } from './runtime/database-sums.ts';
+import type { Host, Log } from './runtime/host.ts';
+import { newId } from './runtime/random.ts';
+import type { ServerParts } from './server-parts.ts';
+import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
+
+const RETRY_MS = 5000;
+
+export interface LostSlotsParts {
+  readonly server: ServerParts;
+  readonly upkeep: KeyUpkeep;
+  readonly host: Host;
+  readonly log: Log;
+}
+
+export class LostSlots {
+  readonly #parts: LostSlotsParts;
+
+  constructor(parts: LostSlotsParts) {
+    this.#parts = parts;
+  }
+
+  deleteKeys(slots: readonly number[]): void {
+    const { server, upkeep, log } = this.#parts;
+    const { exports, processor, keyspace } = server;
+    const { leavingSlots, shardImports } = processor.moves;
+    // The source of an unfinished import still has its keys.
+    const copied = exports.handedOver.union(shardImports.slots);
+    exports.handedOver = exports.handedOver.difference(SlotSet.from(slots));
+    const countIn = (slot: number): number => sumOver(keyspace, (one) => one.countInSlot(slot));
+    const filled = slots.filter((slot) => countIn(slot) > 0 && !leavingSlots.slots.has(slot));
+    if (filled.length === 0) return;
+    const count = filled.reduce((sum, slot) => sum + countIn(slot), 0);
+    const more = filled.length > 1 ? ` and ${filled.length - 1} more` : '';
+    log.notice(
+      `Deleting keys in dirty slot ${filled[0]}${more}: ${count} keys are served elsewhere now`,
+    );
+    processor.moves.leave(filled.filter((slot) => copied.has(slot)));
+    const lost = SlotSet.from(filled).difference(copied);
+    if (lost.count > 0) {
+      processor.availability.whenIdle(() => {
+        if (processor.availability.isReplica) return;
+        leavingSlots.hold(lost);
+        this.#saveAndRelease(lost);
+      });
+    }
+    upkeep.run();
+  }
+
+  #saveAndRelease(lost: SlotSet): void {
+    const { server, upkeep, host } = this.#parts;
+    const { leavingSlots } = server.processor.moves;
+    const slots = lost.intersection(leavingSlots.held);
+    if (slots.count === 0) return;
+    this.save(slots, (isKept) => {
+      if (isKept) {
+        leavingSlots.release(slots);
+        upkeep.run();
+        return;
+      }
+      const dueMs = host.time.monotonicMs() + RETRY_MS;
+      const retry = (): void => {
+        if (host.time.monotonicMs() < dueMs) return;
+        server.heartbeat.remove(retry);
+        this.#saveAndRelease(slots);
+      };
+      server.heartbeat.add('saving the keys of lost slots', retry);
+    });
+  }
+
+  /** Saves the keys of these slots as they are now. They are no state of a replication history, so the file gets an id of its own. */
+  save(slots: SlotSet, done: (isKept: boolean) => void): void {
+    const { server, host } = this.#parts;
+    const position = { historyId: newId(host), offset: 0, forkOffset: null };
+    server.lostWrites.keep({ ...position, stream: null, slots }, done);
+  }
+}

@@ -1,0 +1,118 @@
+import { keySlot } from '@slotmesh/crc16-slots';
+import { RdbReader } from '@slotmesh/rdb';
+import { latin1 } from '@slotmesh/resp';
+import { describe, expect, test } from 'vitest';
+import { ALWAYS, DurableCluster, P, R1 } from '../support/durable-cluster.ts';
+
+const SLOT = keySlot('b');
+const RIVAL = 1;
+
+/** The first shard has `b` and `f`, in two slots. */
+class Shards extends DurableCluster {
+  constructor(isOn = false, directives: Record<string, string> = ALWAYS) {
+    super({ replicas: 1, isOn, directives: { ...directives, 'enable-debug-command': 'yes' } });
+    for (const key of 'bf') expect(this.ask(P, `SET ${key} 1`)).toBe('OK');
+    this.advance(100);
+  }
+
+  /** The keys in the files of all nodes, each after its node. */
+  get saved(): string[] {
+    return this.nodes.flatMap(({ disk }, node) =>
+      [...disk.files]
+        .filter(([path]) => path.includes('.set-aside-'))
+        .map(([, file]) => `${node}: ${keysIn(file)}`),
+    );
+  }
+
+  holds(node: number): boolean {
+    return this.nodes[node].server.keyspace.databases[0].countInSlot(SLOT) > 0;
+  }
+
+  takeByForce(): void {
+    this.ask(RIVAL, `CLUSTER SETSLOT ${SLOT} NODE ${this.idOf(RIVAL)}`);
+    this.ask(RIVAL, 'CLUSTER BUMPEPOCH');
+    this.until(() => String(this.ask(P, 'GET b')).includes('MOVED'));
+  }
+
+  migrate(first: number, last: number): void {
+    const order = `CLUSTER MIGRATESLOTS SLOTSRANGE ${first} ${last} NODE ${this.idOf(RIVAL)}`;
+    expect(this.ask(P, order)).toBe('OK');
+  }
+}
+
+function keysIn(file: Uint8Array): string[] {
+  const reader = new RdbReader();
+  reader.push(file);
+  const keys: string[] = [];
+  for (let event = reader.next(); event !== null; event = reader.next()) {
+    if (event.kind === 'entry') keys.push(latin1(event.keyBytes, event.keyStart, event.keyEnd));
+  }
+  return keys.sort();
+}
+
+describe('a slot that is taken by force', () => {
+  test('is saved by its primary, without other slots', () => {
+    const shards = new Shards();
+    shards.takeByForce();
+    shards.until(() => !shards.holds(P) && !shards.holds(R1));
+    expect(shards.saved).toEqual(['0: b']);
+  });
+
+  test.each(['repair', 'restart'])('stays hidden on a full disk, until a %s', (end) => {
+    const shards = new Shards();
+    const { disk } = shards.nodes[P];
+    const full = { code: 'ENOSPC', step: 'write' };
+    disk.intercept = ({ path }, proceed) => proceed(path.includes('set-aside') ? full : undefined);
+    shards.takeByForce();
+    shards.advance(1000);
+    expect([shards.holds(P), shards.ask(P, 'KEYS *'), shards.saved]).toEqual([true, ['f'], []]);
+    disk.intercept = null;
+    if (end === 'restart') {
+      shards.kill(P);
+      shards.start(P);
+    }
+    shards.until(() => shards.saved.length > 0 && !shards.holds(P));
+    expect(shards.saved).toEqual(['0: b']);
+  });
+
+  test('is deleted by a node that keeps no files', () => {
+    const shards = new Shards(false, {});
+    shards.takeByForce();
+    expect([shards.holds(P), shards.saved]).toEqual([false, []]);
+  });
+});
+
+describe.each([false, true])('with durable writes %s, no file is left by', (isOn) => {
+  test.each([
+    ['one slot', SLOT, SLOT],
+    ['all slots', 0, 5460],
+  ])('a migration of %s', (_, first, last) => {
+    const shards = new Shards(isOn);
+    shards.migrate(first, last);
+    shards.until(() => shards.ask(RIVAL, 'GET b') === '1');
+    shards.advance(8000);
+    expect(shards.saved).toEqual([]);
+  });
+
+  test('a migration whose target fails over', () => {
+    const shards = new Shards(isOn);
+    expect(shards.ask(P, 'DEBUG SLOTMIGRATION PREVENT-PAUSE 1')).toBe('OK');
+    shards.migrate(SLOT, SLOT);
+    shards.until(() => shards.holds(RIVAL + 3));
+    shards.kill(RIVAL);
+    shards.until(() => !shards.holds(RIVAL + 3));
+    expect(shards.saved).toEqual([]);
+  });
+});
+
+test.each([
+  ['works', []],
+  ['is down', ['3: b,f']],
+])('CLUSTER RESET at a replica whose primary %s', (state, saved) => {
+  const shards = new Shards();
+  if (state === 'is down') shards.kill(P);
+  shards.advance(100);
+  expect(shards.ask(R1, 'CLUSTER RESET')).toBe('OK');
+  shards.advance(100);
+  expect([shards.holds(R1), shards.saved]).toEqual([false, saved]);
+});
