@@ -596,6 +596,9 @@ importers:
       '@slotmesh/rdb':
         specifier: workspace:^
         version: link:../rdb
+      '@slotmesh/replication':
+        specifier: workspace:^
+        version: link:../replication
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp

@@ -37,7 +37,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['machine', pure()],
   ['replication', pure('machine', 'resp')],
   ['slot-store', pure('crc16-slots')],
-  ['migration', pure('crc16-slots', 'resp', 'machine', 'rdb', 'slot-store')],
+  ['migration', pure('crc16-slots', 'resp', 'machine', 'rdb', 'slot-store', 'replication')],
   ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
   ['topology', pure('crc16-slots')],
   ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file', 'kernels')],

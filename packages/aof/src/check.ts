@@ -10,7 +10,7 @@ import { type Arguments, latin1 } from '@slotmesh/resp';
 import { crc32 } from './crc32.ts';
 import { AofError } from './errors.ts';
 import { AofReader } from './reader.ts';
-import { type AofHistory, parseSeal, SEAL_BYTES_MAX, type Seal } from './seal.ts';
+import { type AofHistory, HISTORY_PREFIX, parseSeal, SEAL_BYTES_MAX, type Seal } from './seal.ts';
 import { beginsSeal, SealSearch } from './seal-search.ts';
 import { isOpenAfter } from './transactions.ts';
 
@@ -78,6 +78,9 @@ export class AofCheck {
   #firstSeal: Seal | null = null;
   #lastSeal: Seal | null = null;
   #historyId: string | undefined;
+  /** The last comment about a history that a seal covers, and one that none covers yet. */
+  #description = '';
+  #unsealedDescription: string | null = null;
   /** The checksum of the bytes from the last seal up to `#summedTo`. */
   #checksum = 0;
   #summedTo: number;
@@ -129,7 +132,11 @@ export class AofCheck {
   #comment(): boolean {
     const { entryStart, entryEnd } = this.#reader;
     const line = this.#reader.bytes(entryStart, entryEnd);
-    if (!beginsSeal(line, 0) && !SEAL_END.test(latin1(line))) return true;
+    if (!beginsSeal(line, 0)) {
+      const text = latin1(line);
+      if (text.startsWith(HISTORY_PREFIX)) this.#unsealedDescription = text.trimEnd();
+      if (!SEAL_END.test(text)) return true;
+    }
     this.#sumUpTo(entryStart);
     const seal = parseSeal(line, entryStart);
     if (seal === null || !this.#fits(seal)) {
@@ -143,6 +150,8 @@ export class AofCheck {
     this.#firstSeal ??= seal;
     this.#lastSeal = seal;
     this.#historyId = seal.historyId ?? this.#historyId;
+    if (seal.mark !== 'open') this.#description = this.#unsealedDescription ?? this.#description;
+    this.#unsealedDescription = null;
     this.#isForeign = seal.mark === 'close';
     this.#search.skipTo(seal);
     this.#checksum = seal.seed;
@@ -174,7 +183,6 @@ export class AofCheck {
     const isDamage =
       wasSynced || (this.#isForeign && found?.kind !== 'cutOff' && !this.#endsInSeal);
     const seal = good.commandCount === this.#sealed.commandCount ? this.#lastSeal : null;
-    const id = this.#historyId;
     return {
       sizeBytes: this.#sizeBytes,
       goodBytes: good.position,
@@ -184,11 +192,19 @@ export class AofCheck {
       uncheckedCount: good.commandCount - this.#checkedCount,
       firstSeal: this.#firstSeal,
       lastSeal: this.#lastSeal,
-      history:
-        seal?.offset === undefined || id === undefined
-          ? null
-          : { id, offset: seal.offset, streamDb: seal.streamDb ?? 0 },
+      history: seal === null ? null : this.#historyAt(seal),
       isClosed: seal?.mark === 'close' && found === null,
+    };
+  }
+
+  #historyAt({ offset, streamDb = 0, quietBytes }: Seal): AofHistory | null {
+    const id = this.#historyId;
+    if (offset === undefined || id === undefined) return null;
+    const [described, line] = this.#description.slice(HISTORY_PREFIX.length).split(' ');
+    return {
+      ...{ id, offset, streamDb },
+      ...(quietBytes !== undefined && { lastWrite: offset - quietBytes }),
+      ...(described === id && { line }),
     };
   }
 

@@ -7,6 +7,8 @@ import { latin1Bytes, writeLongCount } from '@slotmesh/resp/internal';
 import { crc32, shortCrc32 } from './crc32.ts';
 
 export const SEAL_PREFIX = '#SEAL:';
+/** A comment with the id and the line of a history. It is too long for a seal, and the next seal covers it. */
+export const HISTORY_PREFIX = '#HISTORY:';
 /** With its line end. */
 export const SEAL_BYTES_MAX = 320;
 /** ` l=`, eight digits, CR and LF. */
@@ -19,6 +21,10 @@ export interface AofHistory {
   readonly offset: number;
   /** The database that the stream has selected there. */
   readonly streamDb: number;
+  /** The stream has no write after this offset. Default: `offset`. @internal */
+  readonly lastWrite?: number;
+  /** The earlier histories, as one word. @internal */
+  readonly line?: string;
 }
 
 /** The fields of a seal, each with its letter in the line. */
@@ -44,6 +50,8 @@ export interface Seal {
   readonly offset?: number | undefined;
   readonly streamDb?: number | undefined;
   readonly historyId?: string | undefined;
+  /** `q`: this many bytes of the stream before `offset` have no write. @internal */
+  readonly quietBytes?: number | undefined;
 }
 
 const FIRST_FIELD = latin1Bytes(`${SEAL_PREFIX}k=`);
@@ -63,6 +71,7 @@ export function writeSeal(to: Uint8Array, start: number, seal: Seal): number {
   if (seal.offset !== undefined) {
     at = writeField(to, at, 'o', seal.offset);
     at = writeField(to, at, 'd', seal.streamDb ?? 0);
+    if (seal.quietBytes) at = writeField(to, at, 'q', seal.quietBytes);
   }
   if (seal.historyId !== undefined) at = writeField(to, at, 'i', seal.historyId);
   at = writeHex(to, writeName(to, at, 'l'), shortCrc32(seal.seed, to, start, at));
@@ -118,5 +127,6 @@ export function parseSeal(line: Uint8Array, position?: number): Seal | null {
     offset: number('o'),
     streamDb: number('d'),
     historyId: fields.get('i'),
+    ...(fields.has('q') && { quietBytes: number('q') }),
   };
 }

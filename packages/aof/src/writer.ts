@@ -3,7 +3,7 @@
 import { type Arguments, isFinalBuffer, writeBytes, writeLatin1 } from '@slotmesh/resp';
 import { Blocks } from './blocks.ts';
 import { crc32 } from './crc32.ts';
-import { type AofHistory, SEAL_BYTES_MAX, type Seal, writeSeal } from './seal.ts';
+import { type AofHistory, HISTORY_PREFIX, SEAL_BYTES_MAX, type Seal, writeSeal } from './seal.ts';
 import { isOpenAfter } from './transactions.ts';
 
 const LF = 0x0a;
@@ -56,6 +56,8 @@ export class AofWriter {
   #database = ANY_DATABASE;
   #timestampS = -1;
   #historyId = '';
+  /** The history whose line the file has. */
+  #described: AofHistory | null = null;
   #isInTransaction = false;
   /** The unsealed bytes, and the count of all commands, before the open transaction. */
   #wholeBytes = 0;
@@ -185,6 +187,7 @@ export class AofWriter {
   sealInSteps(facts: SealFacts): Uint8Array[] {
     const blocks = this.#blocks;
     const isOpen = this.#isInTransaction;
+    if (!isOpen && facts.mark !== 'open' && facts.history?.line) this.#describe(facts.history);
     if (!isOpen) blocks.reserve(SEAL_BYTES_MAX);
     const isPlain = !isOpen && facts.mark !== 'open' && this.#takenBytes === 0;
     if (isPlain && blocks.isContiguous && blocks.length <= STEP_BYTES)
@@ -220,6 +223,12 @@ export class AofWriter {
     const joined = pieces.at(-1)?.buffer === to.buffer ? (pieces.pop() as Uint8Array).length : 0;
     pieces.push(to.subarray(start - joined, end));
     return pieces;
+  }
+
+  #describe(history: AofHistory): void {
+    if (history.id === this.#described?.id && history.line === this.#described.line) return;
+    this.#described = history;
+    this.#text(`${HISTORY_PREFIX}${history.id} ${history.line}\r\n`);
   }
 
   /** The usual batch: a few whole commands, with room for the seal behind them. */
@@ -265,6 +274,7 @@ export class AofWriter {
       offset: history?.offset,
       streamDb: history?.streamDb,
       historyId,
+      quietBytes: history?.lastWrite === undefined ? 0 : history.offset - history.lastWrite,
     };
   }
 

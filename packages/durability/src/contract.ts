@@ -143,6 +143,8 @@ export interface ElectionFacts {
   mayStand(): boolean;
   /** Whether this node cannot write one of its files, or has waited too long for one. */
   isDiskFailing(): boolean;
+  /** Positive if another node of this shard has a better copy than this one, negative for a worse one. Default, and null: the offsets decide. @internal */
+  compareCopy?(node: string): number | null;
 }
 
 /** They may be replaced while the node runs. */

@@ -175,7 +175,7 @@ export class Election {
   }
 
   #isDue(record: ShardRecord, primary: string): boolean {
-    const { facts, nowMs } = this.#context;
+    const { facts, electionFacts, nowMs } = this.#context;
     const self = facts.self().node;
     const backs = (node: string): boolean =>
       node === self || this.#backers.get(node)?.primary === primary;
@@ -190,7 +190,9 @@ export class Election {
     const mayBeAhead = (node: string): boolean => {
       const offset = this.#candidates.get(node)?.offset;
       if (offset === undefined) return !backs(node) && this.#lossOf(node) === null;
-      return offset === this.#offset ? node < self : offset > this.#offset;
+      const order = offset > 0 && this.#offset > 0 ? electionFacts.compareCopy?.(node) : null;
+      const lead = order || offset - this.#offset;
+      return lead === 0 ? node < self : lead > 0;
     };
     const rank = record.members.filter(({ node }) => mayBeAhead(node)).length;
     return nowMs - this.#backedMs >= rank * RANK_MS;

@@ -138,7 +138,9 @@ function isBehind({ topology, options, facts, nowMs }: Candidacy, primary: NodeI
   const offset = topology.offsetOf(primary);
   if (!topology.hasStatus(primary, StatusBit.steppedDown) || offset === 0) return false;
   const isAlive = nowMs - topology.dataReceivedMs(primary) <= options.nodeTimeoutMs;
-  return isAlive && (facts.replicationOffset() <= offset || !facts.isDurable());
+  const own = facts.replicationOffset();
+  const isBetter = own > 0 && (facts.compareCopy(primary) ?? offset - own) < 0;
+  return isAlive && (!isBetter || !facts.isDurable());
 }
 
 /**

@@ -194,6 +194,8 @@ export interface FailoverFacts {
    * its data are, and never otherwise. It does not migrate to another shard. Null or missing: the shard is not in that mode.
    */
   isMember?(): boolean | null;
+  /** Positive if another node of this shard has a better copy than this one, negative for a worse one. Default, and null: the offsets decide. @internal */
+  compareCopy?(node: NodeIndex): number | null;
   /** For a replica: whether the link to its primary is up and synchronized. */
   primaryLinkUp(): boolean;
   /**
@@ -258,6 +260,8 @@ export interface ElectionPolicy {
 
 /** The replica whose primary has failed: `topology.self`. A strategy must not change the table. */
 export interface Candidate {
+  /** See {@link FailoverFacts}. @internal */
+  readonly compareCopy?: (node: NodeIndex) => number | null;
   readonly topology: Topology;
   readonly options: FailoverOptions;
   /** Its replication offset. Those of the other replicas are in the table. */

@@ -35,5 +35,6 @@ export function withDefaultFacts(facts: FailoverFacts): CompleteFacts {
     isDurable: () => facts.isDurable?.() ?? true,
     syncsEveryWrite: () => facts.syncsEveryWrite?.() ?? false,
     isMember: () => facts.isMember?.() ?? null,
+    compareCopy: (node) => facts.compareCopy?.(node) ?? null,
   };
 }

@@ -279,6 +279,7 @@ export class Election {
       topology: this.#topology,
       options,
       offset: this.#facts.replicationOffset(),
+      compareCopy: (node: NodeIndex) => this.#facts.compareCopy(node),
     };
     if (options.electionPolicy !== undefined && !this.#hasPolicyFailed) {
       try {

@@ -3,14 +3,20 @@
 
 import type { Random } from '@slotmesh/machine';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
-import type { ElectionPolicy, ElectionStrategy, FailoverOptions, Rank } from './contract.ts';
+import type {
+  Candidate,
+  ElectionPolicy,
+  ElectionStrategy,
+  FailoverOptions,
+  Rank,
+} from './contract.ts';
 import { ELECTION_DELAY_MS, ELECTION_JITTER_MS, RANK_DELAY_MS, SIBLING_GAP_MS } from './limits.ts';
 
 /** With equal offsets the smaller id has the shorter delay. A rank only gets worse. */
 const redis: Required<ElectionPolicy> = {
   asksEarly: false,
-  rank({ topology, offset }) {
-    const ahead = siblings(topology).filter((node) => topology.offsetOf(node) > offset);
+  rank(candidate) {
+    const ahead = siblings(candidate.topology).filter((node) => leadOf(node, candidate) > 0);
     return { own: ahead.length, shard: 0 };
   },
   delayMs({ topology }, rank, random) {
@@ -22,11 +28,12 @@ const redis: Required<ElectionPolicy> = {
 /** With equal offsets the smaller id goes first. The best replica does not wait once its rank is certain. */
 const valkey9: Required<ElectionPolicy> = {
   asksEarly: true,
-  rank({ topology, options, offset }, nowMs) {
+  rank(candidate, nowMs) {
+    const { topology, options } = candidate;
     const ownId = topology.idOf(topology.self);
     const ahead = siblings(topology).filter((node) => {
-      const other = topology.offsetOf(node);
-      return other > offset || (other === offset && topology.idOf(node) < ownId);
+      const lead = leadOf(node, candidate);
+      return lead > 0 || (lead === 0 && topology.idOf(node) < ownId);
     });
     return { own: ahead.length, shard: failedPrimariesBefore(topology, options, nowMs) };
   },
@@ -70,6 +77,11 @@ export function electionDelayMs(
   random: Random,
 ): number {
   return policyOf(options).delayMs({ topology, options, offset }, rank, random);
+}
+
+/** Positive if a sibling goes first. Of two equal copies that is the one with the longer stream, which the other can continue. */
+function leadOf(sibling: NodeIndex, { topology, offset, compareCopy }: Candidate): number {
+  return compareCopy?.(sibling) || topology.offsetOf(sibling) - offset;
 }
 
 /** The other replicas of this replica's primary that may be elected. */

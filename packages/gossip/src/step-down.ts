@@ -97,7 +97,10 @@ export function hasElectableReplica(context: GossipContext): boolean {
   return topology.replicasOf(topology.self).some((replica) => {
     const isHeard = nowMs - topology.dataReceivedMs(replica) <= options.nodeTimeoutMs;
     const mayStand = !topology.hasStatus(replica, StatusBit.noFailover);
-    const isAhead = topology.offsetOf(replica) > loadedOffset;
+    // A replica that cannot be elected yet reports offset 0.
+    const offset = topology.offsetOf(replica);
+    const isAhead =
+      offset > 0 && (context.facts.compareCopy?.(replica) ?? offset - loadedOffset) > 0;
     return isHeard && mayStand && isAhead && (context.facts.yieldsTo?.(replica) ?? true);
   });
 }

@@ -22,7 +22,7 @@ export interface NodesConf {
   readonly durable?: string;
   /** The replication position at which a primary was stopped in good order, as one word that the server reads. Missing: it was not. */
   readonly stoppedAt?: string;
-  /** The replication positions that a primary has loaded at its latest starts, as one word that the server reads. */
+  /** The positions that a primary of release 0.5.0 has loaded at its latest starts, as one word. The server ignores it. */
   readonly starts?: string;
   /** This node's votes against primaries that still have slots: `<node id>/<epoch>`, joined by `;`. */
   readonly votes?: string;

@@ -8,6 +8,7 @@ import type {
   ReplicationNotice,
   ReplicationOptions,
 } from './contract.ts';
+import type { WriteSaver } from './copies/given-up.ts';
 import { History } from './history.ts';
 
 /** Only `Waits` pushes `waitDone`. */
@@ -24,6 +25,8 @@ export class Context {
   isPrimary = true;
   /** Null unless the shard has durable writes. */
   membership: Membership | null = null;
+  /** Null: this node exchanges no positions, and drops writes as Redis does. */
+  saver: WriteSaver | null = null;
   #effects: EffectSink<Effect> = NOWHERE;
 
   constructor(options: ReplicationOptions, random: Random, nowMs: Millis) {

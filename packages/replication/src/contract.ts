@@ -33,6 +33,10 @@ export interface SavedHistory {
   readonly offset: number;
   /** `repl-stream-db`: the database that the stream had selected at that offset. */
   readonly streamDb: number;
+  /** See `CopyPosition`. Files of other servers have neither. @internal */
+  readonly lastWrite?: number;
+  /** @internal */
+  readonly line?: string;
 }
 
 /** How far an append-only file is. Positions only grow; their unit is the caller's choice. */

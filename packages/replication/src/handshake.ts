@@ -1,15 +1,18 @@
 // What a replica says to its primary before the stream, and what the replies mean.
 
 import type { ReplicationOptions } from './contract.ts';
+import { type CopyPosition, formatPosition, parsePosition, positionAt } from './copies/position.ts';
 import { parseInteger } from './text.ts';
 
 /** Valkey writes snapshots that this version of Valkey can read. Other primaries do not know the option. */
 const VALKEY_VERSION = '9.0.0';
+/** The position travels as a capability, because every server ignores those that it does not know. */
+const POSITION = 'position:';
 
 /** `unknown`: the primary does not know PSYNC. */
 export type PsyncReply =
-  | { readonly kind: 'full'; readonly id: string; readonly offset: number }
-  | { readonly kind: 'continue'; readonly id: string | null }
+  | { readonly kind: 'full'; readonly position: CopyPosition }
+  | { readonly kind: 'continue'; readonly id: string | null; readonly line: string | null }
   | { readonly kind: 'retryLater' | 'badProtocol' | 'unknown' };
 
 /** Whether a reply to PING lets the handshake continue. A server with a password answers with one of these errors. */
@@ -23,14 +26,18 @@ export function isTemporary(line: string): boolean {
 }
 
 /** The commands between PING and PSYNC. */
-export function introduction(options: ReplicationOptions): string[][] {
+export function introduction(
+  options: ReplicationOptions,
+  position: CopyPosition | null,
+): string[][] {
   const { user, password, announcePort, announceHost, announceNodeId } = options;
   const commands: string[][] = [];
   if (password !== null) commands.push(['AUTH', ...(user === null ? [] : [user]), password]);
   commands.push(['REPLCONF', 'listening-port', String(announcePort)]);
   if (announceHost !== null) commands.push(['REPLCONF', 'ip-address', announceHost]);
   const extensions = (options.extensions ?? []).flatMap((name) => ['capa', `extension:${name}`]);
-  commands.push(['REPLCONF', 'capa', 'eof', 'capa', 'psync2', ...extensions]);
+  const offer = position === null ? [] : ['capa', POSITION + formatPosition(position)];
+  commands.push(['REPLCONF', 'capa', 'eof', 'capa', 'psync2', ...extensions, ...offer]);
   commands.push(['REPLCONF', 'version', VALKEY_VERSION]);
   if (announceNodeId !== null) commands.push(['REPLCONF', 'set-cluster-node-id', announceNodeId]);
   return commands;
@@ -41,16 +48,35 @@ export function optionOf([name, option]: readonly string[]): string {
   return name === 'REPLCONF' ? option : name;
 }
 
-export function parsePsyncReply(line: string): PsyncReply {
+/** The position in a value of `REPLCONF capa`; null for another capability. */
+export function announcedPosition(value: string): CopyPosition | null {
+  return value.startsWith(POSITION) ? parsePosition(value.slice(POSITION.length)) : null;
+}
+
+/** What a primary adds to its reply to PSYNC. */
+export function positionSuffix(
+  replica: { readonly knowsPositions: boolean },
+  position: CopyPosition,
+): string {
+  return replica.knowsPositions ? ` ${POSITION}${formatPosition(position)}` : '';
+}
+
+export function parsePsyncReply(reply: string): PsyncReply {
+  const [line, suffix] = reply.split(` ${POSITION}`);
+  const position = parsePosition(suffix);
   if (line.startsWith('+FULLRESYNC')) {
     const [, id, digits] = /^\+FULLRESYNC ([0-9a-fA-F]{40}) (\d+)$/.exec(line) ?? [];
     const offset = digits === undefined ? undefined : parseInteger(digits);
     if (offset === undefined || offset > Number.MAX_SAFE_INTEGER) return { kind: 'badProtocol' };
-    return { kind: 'full', id: id.toLowerCase(), offset };
+    return { kind: 'full', position: position ?? positionAt(id.toLowerCase(), offset) };
   }
   if (line.startsWith('+CONTINUE')) {
     const id = line.slice('+CONTINUE '.length).toLowerCase();
-    return { kind: 'continue', id: /^[0-9a-f]{40}$/.test(id) ? id : null };
+    return {
+      kind: 'continue',
+      id: /^[0-9a-f]{40}$/.test(id) ? id : null,
+      line: position?.line ?? null,
+    };
   }
   return { kind: isTemporary(line) ? 'retryLater' : 'unknown' };
 }

@@ -1,14 +1,15 @@
 // Hot path: per command written. The history of this node's data set: replication id and offset (PSYNC2 of Redis 4.0), the
 // previous id, and the end of the stream.
 //
-// The invariant: two nodes with the same id and offset have had the same stream up to there. So the offset advances only
-// while a log exists, and the id is dropped with the log, because writes without a log are not counted. A promotion starts a
+// The invariant: two nodes with the same id and offset have had the same stream up to there. So the id is dropped with the log,
+// and again when a log begins: no other node has the id under which writes are made without a log. A promotion starts a
 // new id, because two primaries may continue from the same offset.
 
 import { assert, type Random } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '@slotmesh/resp/internal';
-import type { PartialRefusal, ReplicationOptions, SavedHistory } from './contract.ts';
+import type { PartialRefusal, ReplicationOptions } from './contract.ts';
+import { type CopyPosition, lineAfter, NONE, positionAt } from './copies/position.ts';
 import { NO_ID, randomId } from './replication-id.ts';
 import { StreamLog } from './stream-log.ts';
 
@@ -18,6 +19,7 @@ const DOLLAR = 0x24;
 const STAR = 0x2a;
 const LOOP_BYTES_MAX = 48;
 
+export const PING: Uint8Array = latin1Bytes('*1\r\n$4\r\nPING\r\n');
 const SELECT = latin1Bytes('*2\r\n$6\r\nSELECT\r\n');
 
 /** No database is selected: the next command has to come with a SELECT. */
@@ -62,10 +64,11 @@ export class History {
   log: StreamLog | null = null;
   /** The size of all SELECTs that this node has appended. */
   selectBytes = 0;
+  /** See {@link CopyPosition}. */
+  lastWrite: number = NONE;
+  line = '';
   readonly #newId: () => string;
   #offset = 0;
-  /** The last part of the stream that has only keepalives. */
-  readonly #quiet = { id: NO_ID, start: 0, end: 0 };
   readonly #logBuffers: ReplicationOptions['logBuffers'];
 
   constructor(
@@ -83,12 +86,27 @@ export class History {
     return this.log === null ? this.#offset : this.log.end;
   }
 
+  get position(): CopyPosition {
+    return { id: this.id, offset: this.offset, lastWrite: this.lastWrite, line: this.line };
+  }
+
+  /** Counts a write that the stream does not have. It takes some bytes, so that the position differs from every earlier one. */
+  countWrite(): void {
+    if (this.log === null) this.#offset++;
+    else this.appendKeepalive(PING);
+    this.lastWrite = this.offset;
+  }
+
+  /** The data have no history so far. They become the only write of one with this id. */
+  nameData(id: string): void {
+    this.lastWrite = this.offset;
+    this.line = lineAfter(positionAt(id, this.offset), 0);
+  }
+
   /** Creates the log. Starts a new history if this node's writes were not counted until now. */
   openLog(sizeBytes: number, isNewHistory: boolean): void {
     assert(this.log === null, 'there is a log already');
     if (isNewHistory) this.#startAnew();
-    // The uncounted writes take one byte, so that a copy with them outranks one from before. Offset 0 ends with the first PING.
-    if (isNewHistory && this.#offset > 0) this.#offset++;
     this.log = new StreamLog(sizeBytes, this.#offset, this.#logBuffers);
   }
 
@@ -109,8 +127,15 @@ export class History {
     this.#startAnew();
   }
 
+  /** The data continue under another id. */
+  #fork(id: string): void {
+    if (this.offset > 0 || this.lastWrite !== NONE || this.log !== null)
+      this.line = lineAfter(this.position, Math.max(this.db, 0));
+    this.id = id;
+  }
+
   #startAnew(): void {
-    this.id = this.#newId();
+    this.#fork(this.#newId());
     this.secondId = NO_ID;
     this.secondOffset = -1;
   }
@@ -119,7 +144,7 @@ export class History {
   promote(): void {
     this.secondId = this.id;
     this.secondOffset = this.offset + 1;
-    this.id = this.#newId();
+    this.#fork(this.#newId());
     this.db = NO_DB;
   }
 
@@ -127,7 +152,7 @@ export class History {
   rename(id: string): void {
     this.secondId = this.id;
     this.secondOffset = this.offset + 1;
-    this.id = id;
+    this.#fork(id);
   }
 
   /** The data set is about to be discarded, so its history must not be reported any more. */
@@ -135,23 +160,33 @@ export class History {
     this.#dropLog();
     this.#offset = 0;
     this.db = NO_DB;
-    this.#startAnew();
+    this.forgetWrites();
   }
 
-  /** Adopts the history of a loaded snapshot. If the primary has sent no id (null), a new one is drawn. */
-  adopt(id: string | null, offset: number, db: number): void {
-    this.#dropLog();
-    this.#offset = offset;
+  /** The data set is empty, and has nothing in common with any other. */
+  forgetWrites(): void {
     this.#startAnew();
-    if (id !== null) this.id = id;
+    this.line = '';
+    this.lastWrite = NONE;
+  }
+
+  /** Adopts the position of a loaded snapshot. If the primary has sent no id, a new one is drawn. */
+  adopt({ id, offset, lastWrite, line }: CopyPosition, db: number): void {
+    this.forget();
+    this.#offset = offset;
+    if (id !== '') this.id = id;
+    this.lastWrite = lastWrite;
+    this.line = line;
     this.db = db;
   }
 
   /** After a restart as a primary: a new history that continues the saved one. */
-  continueFrom(saved: SavedHistory): void {
+  continueFrom(saved: CopyPosition, db: number): void {
     this.#offset = saved.offset;
     this.secondId = saved.id;
     this.secondOffset = saved.offset + 1;
+    this.lastWrite = saved.lastWrite;
+    this.line = lineAfter(saved, db);
   }
 
   /** Null if a replica that requests `id` from offset `from` shares our history up to there, and the backlog has the rest. */
@@ -187,17 +222,7 @@ export class History {
 
   /** Appends a PING or a GETACK, which change no data. */
   appendKeepalive(bytes: Uint8Array): void {
-    const quiet = this.#quiet;
-    quiet.start = this.quietFrom(this.id, this.offset);
     this.log?.append(bytes, 0, bytes.length);
-    quiet.id = this.id;
-    quiet.end = this.offset;
-  }
-
-  /** Where the keepalives that end at this position begin; `offset` itself if none are known. */
-  quietFrom(id: string, offset: number): number {
-    const quiet = this.#quiet;
-    return id === quiet.id && offset === quiet.end ? quiet.start : offset;
   }
 
   /** Appends one command as an array of bulk strings. */

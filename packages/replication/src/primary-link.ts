@@ -11,7 +11,10 @@ import { latin1Bytes } from '@slotmesh/resp/internal';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Bulk, parseBulkHeader } from './bulk.ts';
 import type { Context } from './context.ts';
-import type { FileProgress, LinkDrop, PrimaryAddress, SavedHistory } from './contract.ts';
+import type { FileProgress, LinkDrop, PrimaryAddress } from './contract.ts';
+import { givenUpFor } from './copies/given-up.ts';
+import { type CopyPosition, positionAt } from './copies/position.ts';
+import { FullSync } from './full-sync.ts';
 import { introduction, isAlive, isTemporary, optionOf, parsePsyncReply } from './handshake.ts';
 import { KEEP_ALIVE_MS, LOADING_BYTES_MAX, UNAPPLIED_BYTES_MAX } from './limits.ts';
 import { LineReader } from './line-reader.ts';
@@ -20,6 +23,7 @@ import { Stalls } from './stalls.ts';
 import { UnappliedBytes } from './unapplied.ts';
 
 const NEWLINE = latin1Bytes('\n');
+const UNSAVED = 'the writes that the primary lacks cannot be saved';
 
 /**
  * `none`: this node is a primary. `connect`: waiting for the next attempt. `ping`, `handshake`, `psync`: waiting for a
@@ -35,19 +39,6 @@ export type LinkState =
   | 'transfer'
   | 'loading'
   | 'connected';
-
-/** A full synchronization in progress. */
-interface FullSync {
-  /** The id and offset of `+FULLRESYNC`; null after SYNC, which has neither. */
-  readonly id: string | null;
-  readonly offset: number;
-  /** Null until its first line has come. */
-  bulk: Bulk | null;
-  load: number;
-  replaces: 'now' | 'atEnd';
-  /** The history of the old data set when the transfer ended; null before that, or if it had none. */
-  former: { readonly history: SavedHistory; readonly isSynced: boolean } | null;
-}
 
 export class PrimaryLink {
   state: LinkState = 'none';
@@ -78,8 +69,10 @@ export class PrimaryLink {
   /** The options whose replies are still to come. */
   #asked: string[] = [];
   #sync: FullSync | null = null;
+  /** Where the data stood when their history was given up. They may still be there, until a snapshot is loaded. */
+  #forgotten: CopyPosition | null = null;
   #newlineMs: Millis = 0;
-  /** Bytes of the stream that arrived while the snapshot was loading. */
+  /** Bytes that arrived while the snapshot was waiting or loading. */
   #early: Uint8Array[] = [];
   #earlyBytes = 0;
 
@@ -111,6 +104,7 @@ export class PrimaryLink {
     this.downSinceMs = null;
     this.isSynced = false;
     this.isTorn = false;
+    this.#forgotten = null;
     this.stalls.clear();
   }
 
@@ -149,7 +143,7 @@ export class PrimaryLink {
         this.#stream(at === 0 ? bytes : bytes.subarray(at));
         return;
       }
-      if (this.state === 'loading') {
+      if (this.state === 'loading' || this.#sync?.unsaved) {
         this.#keepEarly(bytes.subarray(at));
         return;
       }
@@ -199,8 +193,8 @@ export class PrimaryLink {
       this.#fail('refused', line);
       return;
     }
-    const { options, membership } = this.#context;
-    const commands = introduction(options);
+    const { options, membership, saver, history } = this.#context;
+    const commands = introduction(options, saver && history.position);
     if (membership !== null) commands.push(['REPLCONF', 'durable', membership.demand]);
     this.#asked = commands.map(optionOf);
     this.state = 'handshake';
@@ -244,13 +238,13 @@ export class PrimaryLink {
     }
     this.#promotionsAsked = null;
     const reply = parsePsyncReply(line);
-    if (reply.kind === 'full') this.#beginFullSync(reply.id, reply.offset);
-    else if (reply.kind === 'continue') this.#continue(line, reply.id);
+    if (reply.kind === 'full') this.#beginFullSync(reply.position);
+    else if (reply.kind === 'continue') this.#continue(line, reply.id, reply.line);
     else if (reply.kind !== 'unknown') this.#fail(reply.kind, line);
     else {
       this.#context.notice({ kind: 'primaryRefusedOption', option: 'PSYNC', reply: line });
-      this.#beginFullSync(null, 0);
-      this.#send(latin1Bytes('SYNC\r\n'));
+      this.#beginFullSync(positionAt('', 0));
+      if (this.#link !== 0) this.#send(latin1Bytes('SYNC\r\n'));
     }
   }
 
@@ -262,7 +256,7 @@ export class PrimaryLink {
     } else this.#fail('refused', line);
   }
 
-  #continue(line: string, id: string | null): void {
+  #continue(line: string, id: string | null, histories: string | null): void {
     // `+CONTINUE` is valid only if we asked to continue.
     if (!this.#asksToContinue) {
       this.#fail('badProtocol', line);
@@ -274,6 +268,7 @@ export class PrimaryLink {
       // Our own replicas must learn the new id.
       this.#table.dropAll();
     }
+    if (histories) history.line = histories;
     if (history.log === null) history.openLog(options.backlogBytes, false);
     this.#context.notice({
       kind: 'partialSyncAccepted',
@@ -286,10 +281,28 @@ export class PrimaryLink {
 
   // ---- a full synchronization ---------------------------------------------------------------------------------------
 
-  #beginFullSync(id: string | null, offset: number): void {
-    this.#context.notice({ kind: 'fullSyncStarted', id: id ?? '', offset });
+  #beginFullSync(position: CopyPosition): void {
+    const { history, saver } = this.#context;
+    this.#context.notice({ kind: 'fullSyncStarted', id: position.id, offset: position.offset });
     this.state = 'transfer';
-    this.#sync = { id, offset, bulk: null, load: 0, replaces: 'atEnd', former: null };
+    const own = this.#forgotten ?? history.position;
+    const unsaved = saver && givenUpFor(position, own, history.log);
+    this.#sync = new FullSync(position, unsaved);
+    if (unsaved !== null) this.#context.push({ kind: 'linkPause', link: this.#link });
+    this.#awaitSave(this.#sync);
+  }
+
+  #awaitSave(sync: FullSync): void {
+    if (sync.unsaved === null) return;
+    this.lastIoMs = this.#context.nowMs;
+    const outcome = this.#context.saver?.(sync.unsaved);
+    if (outcome === 'failed') this.#stall('loadFailed', UNSAVED, false);
+    if (outcome !== 'saved') return;
+    const [link, early] = [this.#link, this.#early];
+    sync.unsaved = null;
+    this.#dropEarly();
+    this.#context.push({ kind: 'linkResume', link });
+    for (const bytes of early) this.data(link, bytes);
   }
 
   #onBulkHeader(line: string): void {
@@ -317,6 +330,7 @@ export class PrimaryLink {
     this.isSynced = false;
     this.unapplied.clear();
     this.#table.dropAll();
+    this.#forgotten ??= this.#context.history.position;
     this.#context.history.forget();
   }
 
@@ -333,10 +347,8 @@ export class PrimaryLink {
 
   #endBulk(sync: FullSync): void {
     const { load, replaces } = sync;
-    const { id, offset, db } = this.#context.history;
-    if (this.canContinue) {
-      sync.former = { history: { id, offset, streamDb: db }, isSynced: this.isSynced };
-    }
+    const { position, db } = this.#context.history;
+    if (this.canContinue) sync.former = { position, db, isSynced: this.isSynced };
     if (replaces === 'atEnd') this.#giveUpHistory();
     this.state = 'loading';
     this.#newlineMs = this.#context.nowMs;
@@ -348,19 +360,20 @@ export class PrimaryLink {
     this.#early.push(bytes);
     this.#earlyBytes += bytes.length;
     // The snapshot is valid without these bytes, and a new link can request them again.
-    if (this.#earlyBytes > LOADING_BYTES_MAX) this.#closeLink('overrun', '');
+    if (this.#earlyBytes > LOADING_BYTES_MAX) this.#fail('overrun', '');
   }
 
   loaded(load: number, streamDb: number): void {
     const sync = this.#sync;
     if (this.state !== 'loading' || sync?.load !== load) return;
     const { history, options, nowMs } = this.#context;
-    const { id, offset, bulk } = sync;
+    const { id, offset } = sync.position;
     this.#sync = null;
-    history.adopt(id, offset, streamDb);
+    this.#forgotten = null;
+    history.adopt(sync.position, streamDb);
     history.openLog(options.backlogBytes, false);
-    this.canContinue = id !== null;
-    this.#acks.areExpected = id !== null;
+    this.canContinue = id !== '';
+    this.#acks.areExpected = id !== '';
     this.isSynced = true;
     this.isTorn = false;
     this.stalls.pass(nowMs);
@@ -376,7 +389,7 @@ export class PrimaryLink {
     this.#context.push({ kind: 'linkResume', link: this.#link });
     this.#beginStream();
     // After an end mark the primary sends nothing until our first ack.
-    if (bulk?.sizeBytes === null) this.#acks.send();
+    if (sync.bulk?.sizeBytes === null) this.#acks.send();
     for (const bytes of early) this.#stream(bytes);
   }
 
@@ -386,8 +399,8 @@ export class PrimaryLink {
     if (this.state !== 'loading' && this.state !== 'transfer') return;
     this.#sync = null;
     if (isUntouched && sync.former !== null) {
-      const { id, offset, streamDb } = sync.former.history;
-      this.#context.history.adopt(id, offset, streamDb);
+      this.#context.history.adopt(sync.former.position, sync.former.db);
+      this.#forgotten = null;
       this.canContinue = true;
       this.isSynced = sync.former.isSynced;
     }
@@ -423,11 +436,12 @@ export class PrimaryLink {
    * The next `count` bytes have been applied, and the stream is in database `db` after them. They may be of a stream
    * that has ended meanwhile: they were executed, so they count.
    */
-  applied(count: number, db: number): void {
+  applied(count: number, db: number, quietBytes: number): void {
     const { history, isPrimary } = this.#context;
     const { log } = history;
     assert(log !== null, 'bytes applied without a history');
     this.unapplied.moveTo(log, count);
+    if (quietBytes < count) history.lastWrite = log.end - quietBytes;
     if (!isPrimary) history.db = db;
     if (count > 0 && this.state === 'connected') this.stalls.pass(this.#context.nowMs);
   }
@@ -457,6 +471,7 @@ export class PrimaryLink {
 
   tick(): void {
     const { nowMs, options, membership } = this.#context;
+    if (this.#sync !== null) this.#awaitSave(this.#sync);
     switch (this.state) {
       case 'none':
         break;

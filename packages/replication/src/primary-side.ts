@@ -7,6 +7,8 @@ import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { Context } from './context.ts';
 import type { PartialRefusal, ReplicationInput } from './contract.ts';
 import { ExtensionWrites } from './extension-writes.ts';
+import { positionSuffix } from './handshake.ts';
+import { PING } from './history.ts';
 import { KEEP_ALIVE_MS } from './limits.ts';
 import { flushStreams } from './outflow.ts';
 import { replconf } from './replconf.ts';
@@ -16,7 +18,6 @@ import { Snapshots } from './snapshot.ts';
 import { NOT_SYNCED } from './synced-offset.ts';
 import { argumentText, errorReply, parseInteger } from './text.ts';
 
-const PING = latin1Bytes('*1\r\n$4\r\nPING\r\n');
 const GETACK = latin1Bytes('*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n');
 const NEWLINE = latin1Bytes('\n');
 
@@ -154,7 +155,9 @@ export class PrimarySide {
     this.table.holdLog();
     this.#context.reply(
       client,
-      replica.canPsync2 ? `+CONTINUE ${history.id}\r\n` : '+CONTINUE\r\n',
+      replica.canPsync2
+        ? `+CONTINUE ${history.id}${positionSuffix(replica, history.position)}\r\n`
+        : '+CONTINUE\r\n',
     );
     const bytes = history.offset - replica.sentOffset;
     this.#context.notice({ kind: 'partialSyncGranted', client, offset, bytes });

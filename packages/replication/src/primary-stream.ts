@@ -4,6 +4,7 @@
 
 import { CommandDecoder, type CommandLimits, DEFAULT_COMMAND_LIMITS } from '@slotmesh/resp';
 import { isWord } from '@slotmesh/resp/internal';
+import { isWrite } from './copies/writes.ts';
 
 /** The stream of one link, from its `streamBegin` to its `streamEnd`. */
 export class PrimaryStream {
@@ -16,6 +17,8 @@ export class PrimaryStream {
   /** Where the transaction that is open began; -1 if there is none. */
   #transactionAt = -1;
   #closesTransaction = false;
+  /** The end of the last write that was read. */
+  #writeEnd = 0;
 
   constructor(limits: CommandLimits = DEFAULT_COMMAND_LIMITS) {
     this.args = new CommandDecoder(limits);
@@ -39,12 +42,18 @@ export class PrimaryStream {
     }
     this.#commandAt = before;
     if (!this.args.next()) return false;
+    if (isWrite(this.args)) this.#writeEnd = this.#read;
     if (this.#transactionAt < 0) {
       if (isWord(this.args, 0, 'MULTI')) this.#transactionAt = before;
     } else {
       this.#closesTransaction = isWord(this.args, 0, 'EXEC') || isWord(this.args, 0, 'DISCARD');
     }
     return true;
+  }
+
+  /** How many of the bytes that were taken follow the last write. @internal */
+  get quietBytes(): number {
+    return Math.max(this.#taken - this.#writeEnd, 0);
   }
 
   get #read(): number {

@@ -2,6 +2,7 @@
 // The options of its snapshot are fixed at its SYNC, because the log and the running snapshot depend on them.
 
 import type { Arguments } from '@slotmesh/resp';
+import { announcedPosition } from './handshake.ts';
 import { ANNOUNCED_HOST_BYTES_MAX } from './limits.ts';
 import type { Replica } from './replica.ts';
 import { argumentText, errorReply, parseInteger } from './text.ts';
@@ -52,6 +53,7 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
         if (value.toLowerCase() === 'eof') replica.canEof = true;
         if (value.toLowerCase() === 'psync2') replica.canPsync2 = true;
         if (value.toLowerCase() === 'rdb-channel-repl') replica.isRedis8 = true;
+        if (announcedPosition(value) !== null) replica.knowsPositions = true;
         if (EXTENSION.test(value) && replica.extensions.size < EXTENSIONS_MAX) {
           replica.extensions.add(value.split(':')[1]);
         }

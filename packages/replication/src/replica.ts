@@ -33,6 +33,8 @@ export class Replica {
   /** `capa eof` and `capa psync2`. */
   canEof = false;
   canPsync2 = false;
+  /** It has announced its position, and expects that of this node. */
+  knowsPositions = false;
   /** `capa rdb-channel-repl`, which Redis sends from 8.0 on. Redis announces no version. */
   isRedis8 = false;
   /** The names of `capa extension:NAME`. */

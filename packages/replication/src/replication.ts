@@ -19,11 +19,15 @@ import type {
   ReplicationOptions,
   SavedHistory,
 } from './contract.ts';
+import type { WriteSaver } from './copies/given-up.ts';
+import { unnamedId } from './copies/order.ts';
+import { type CopyPosition, formatPosition, parsePosition, positionAt } from './copies/position.ts';
+import { isWrite } from './copies/writes.ts';
 import { collectFacts, type ReplicationFacts } from './facts.ts';
 import { PrimaryLink } from './primary-link.ts';
 import { PrimarySide } from './primary-side.ts';
 import type { Replica } from './replica.ts';
-import { NO_ID } from './replication-id.ts';
+import { NO_ID, randomId } from './replication-id.ts';
 import { Waits } from './waits.ts';
 
 const LOAD_FAILED = 'the snapshot cannot be loaded';
@@ -64,12 +68,14 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     this.#link = new PrimaryLink(context, this.#side.table);
     if (saved === null || !isHistory(saved)) return;
     const { history } = context;
+    const bare = positionAt(saved.id, saved.offset);
+    const position = parsePosition(formatPosition({ ...bare, ...saved })) ?? bare;
     if (startsAsReplica) {
-      history.adopt(saved.id, saved.offset, saved.streamDb);
+      history.adopt(position, saved.streamDb);
       this.#isRestored = true;
     } else {
       // A primary continues the saved history under a new id, because another node may have been promoted meanwhile.
-      history.continueFrom(saved);
+      history.continueFrom(position, saved.streamDb);
       history.openLog(options.backlogBytes, false);
     }
   }
@@ -251,13 +257,14 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
 
   /**
    * Appends a command that was executed in database `db`; -1 means any (MULTI, EXEC). Does nothing without a log. A
-   * replica's own writes are not replicated, as in Redis.
+   * replica's own writes are not replicated, as in Redis. `countsAsWrite`: the command makes this copy better than one without it.
    */
-  appendCommand(db: number, args: Arguments): void {
+  appendCommand(db: number, args: Arguments, countsAsWrite: boolean = isWrite(args)): void {
     if (!this.isWriting) return;
     const { history } = this.#context;
     history.select(db);
     history.appendCommand(args);
+    if (countsAsWrite) history.lastWrite = history.offset;
     this.#side.table.skippedWrites.appended(args);
   }
 
@@ -277,6 +284,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     const { history } = this.#context;
     history.select(db);
     history.log?.append(bytes, start, end);
+    history.lastWrite = history.offset;
   }
 
   // ---- the stream that this node follows
@@ -285,10 +293,10 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   /**
    * The next `bytes` bytes of what `apply` effects carried have been executed, to the end of a command that is not
    * within a transaction; the stream has selected `db` there. `PrimaryStream` counts them. To be called while the
-   * effects are carried out, in their order.
+   * effects are carried out, in their order. The last `quietBytes` have no write.
    */
-  applied(bytes: number, db: number): void {
-    this.#link.applied(bytes, db);
+  applied(bytes: number, db: number, quietBytes = 0): void {
+    this.#link.applied(bytes, db, quietBytes);
   }
 
   /** Handles REPLCONF ACK without going through `command`. */
@@ -447,9 +455,23 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return { id: history.id, offset: history.offset, streamDb: Math.max(history.db, 0) };
   }
 
-  /** The smallest offset that is known to have the same data as this position. @internal */
-  quietFrom({ id, offset }: SavedHistory): number {
-    return this.#context.history.quietFrom(id, offset);
+  /** The position of the data, also where {@link savedHistory} has none. @internal */
+  get position(): CopyPosition & SavedHistory {
+    const { id, offset, db, lastWrite, line } = this.#context.history;
+    return { id, offset, streamDb: Math.max(db, 0), lastWrite, line };
+  }
+
+  /** From now on no snapshot replaces writes until `saver` has them. @internal */
+  saveWritesBy(saver: WriteSaver): void {
+    this.#context.saver = saver;
+  }
+
+  /** The data have changed outside of the stream. `unnamed`: there are some, and no history has led to them. @internal */
+  noteData(change: 'written' | 'unnamed' | 'emptied'): void {
+    const { history, random } = this.#context;
+    if (change === 'written') history.countWrite();
+    else if (change === 'unnamed') history.nameData(unnamedId(randomId(random)));
+    else history.forgetWrites();
   }
 
   facts(nowMs: Millis): ReplicationFacts {

@@ -9,6 +9,7 @@ import { assert } from '@slotmesh/machine';
 import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { Context } from './context.ts';
 import type { SnapshotContent } from './contract.ts';
+import { positionSuffix } from './handshake.ts';
 import { NO_DB } from './history.ts';
 import { SEND_WINDOW_BYTES } from './limits.ts';
 import { sendBytes } from './outflow.ts';
@@ -29,6 +30,8 @@ interface Snapshot {
   /** The history at the time of the snapshot. */
   id: string;
   offset: number;
+  lastWrite: number;
+  line: string;
   /** The mark after the last byte; '' with a length. */
   readonly mark: string;
   lengthBytes: number;
@@ -108,6 +111,8 @@ export class Snapshots {
       stage: 'asked',
       id: '',
       offset: 0,
+      lastWrite: 0,
+      line: '',
       mark: framing === 'eof' ? randomId(this.#context.random) : '',
       lengthBytes: 0,
       sentBytes: 0,
@@ -126,14 +131,14 @@ export class Snapshots {
     if (current === null) return;
     assert(current.stage === 'asked', `snapshot ${number} is started twice`);
     const { history } = this.#context;
-    current.id = history.id;
-    current.offset = history.offset;
+    Object.assign(current, history.position);
     current.stage = 'taken';
     for (const replica of current.replicas) this.#setUp(replica, current);
     if (current.framing === 'eof') this.#sendHeader(current, `$EOF:${current.mark}\r\n`);
   }
 
-  #setUp(replica: Replica, { id, offset }: Snapshot): void {
+  #setUp(replica: Replica, snapshot: Snapshot): void {
+    const { id, offset } = snapshot;
     const { history } = this.#context;
     replica.state = 'waitEnd';
     replica.sentOffset = offset;
@@ -143,7 +148,10 @@ export class Snapshots {
     if (this.#context.isPrimary) history.db = NO_DB;
     this.#table.holdLog();
     if (!replica.isPrePsync) {
-      this.#context.reply(replica.client, `+FULLRESYNC ${id} ${offset}\r\n`);
+      this.#context.reply(
+        replica.client,
+        `+FULLRESYNC ${id} ${offset}${positionSuffix(replica, snapshot)}\r\n`,
+      );
     }
   }
 

@@ -32,8 +32,8 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
       parts.loaded?.();
       const copies = cluster?.features.all.find((one) => one instanceof CopyGuard);
       const loaded = copies?.withStopOffset(inFiles) ?? inFiles;
-      copies?.dataLoaded(loaded);
       replication.start(loaded?.history ?? null, isReplica);
+      copies?.dataLoaded(loaded);
       const isVouchedFor = persistence.guarantor?.dataLoaded(loaded) ?? false;
       cluster?.dataLoaded(!isVouchedFor && !hasData(server, loaded));
       copies?.compareFirst();

@@ -120,6 +120,7 @@ export function openCluster(
         hasDurableWrites: () => server.cluster?.durable?.holdsReplies ?? false,
         awaitsOffsetOf: (node) => server.cluster?.copies?.awaitsOffsetOf(node) ?? null,
         yieldsTo: (replica) => server.cluster?.copies?.yieldsTo(replica) ?? true,
+        compareCopy: (node) => server.cluster?.copies?.compareCopy(node) ?? null,
       },
       electionPolicy,
       instruments,

@@ -83,7 +83,7 @@ export class RoleChanges {
         this.#parts.watcher?.deleting('all');
         processor.dataset.discard();
         // Replicas with the old data must not continue from here.
-        replication.changeId();
+        replication.position.emptied();
         break;
       default:
         unreachable(effect);

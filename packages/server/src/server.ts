@@ -161,6 +161,9 @@ export class Server implements ServerParts {
       random: newRandom(host),
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
+      keyspace: this.keyspace,
+      withholdsData,
+      keepWrites: (writes, done) => this.lostWrites.keep(writes, done),
       dataReplaced: () => {
         this.persistence.guarantor?.dataDiscarded();
         this.#appendOnly.dataReplaced();

@@ -144,6 +144,8 @@ export interface ReplicationPort {
   readonly slotFollowerCount: number;
   /** Whether a replica does not follow the commands about slots. */
   readonly hasOlderReplica?: boolean;
+  /** The position of the data as one word, by which tools compare copies. @internal */
+  readonly positionText?: string;
   /** The offset after the last appended command, which WAIT waits for. */
   readonly offset: number;
   /** How many online replicas have acknowledged the offset. Offset 0 counts all that are online. */

@@ -3,9 +3,10 @@
 import type { LocalFacts } from '@slotmesh/cluster-core';
 
 /** What the cluster's rules and durable writes ask it. */
-export interface CopiesPort extends Required<Pick<LocalFacts, 'awaitsOffsetOf' | 'yieldsTo'>> {
+export interface CopiesPort
+  extends Required<Pick<LocalFacts, 'awaitsOffsetOf' | 'yieldsTo' | 'compareCopy'>> {
   /** Whether a step-down may be for a better copy. */
   readonly isInDoubt: boolean;
-  /** The data of this node count, whatever other nodes have. */
+  /** An operator wants the data of this node, whatever other nodes have. */
   trust(): void;
 }

@@ -50,7 +50,6 @@ export function firstTable(
   if (conf !== null) {
     file.loadedDurable = conf.durable ?? '';
     file.loadedStop = conf.stoppedAt;
-    file.loadedStarts = conf.starts;
     file.loadedCluster = conf.cluster;
     file.loadedSingleShard = conf.singleShard;
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });

@@ -26,8 +26,6 @@ export class TableFile extends ReplacedFile {
   loadedDurable = '';
   /** See `NodesConf.stoppedAt`. */
   loadedStop: string | undefined;
-  /** See `NodesConf.starts`. */
-  loadedStarts: string | undefined;
   /** See `NodesConf.cluster`. */
   loadedCluster: string | undefined;
   /** See `NodesConf.singleShard`. */

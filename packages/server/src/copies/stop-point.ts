@@ -5,9 +5,10 @@
 
 import type { SavedHistory } from '@slotmesh/replication';
 
-/** `quietFrom`: the stream has only PING and GETACK after this offset. */
-export function formatStopPoint(history: SavedHistory | null, quietFrom: number): string {
-  return history === null ? 'none' : `${history.id}/${history.offset}/${quietFrom}`;
+export function formatStopPoint(history: SavedHistory | null): string {
+  if (history === null) return 'none';
+  const { id, offset, lastWrite = offset } = history;
+  return `${id}/${offset}/${Math.max(lastWrite, 0)}`;
 }
 
 /** The position of the stop, if a file with this history has the data of the stop. Otherwise undefined. */

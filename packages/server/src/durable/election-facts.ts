@@ -70,6 +70,12 @@ export class ServerElectionFacts implements ElectionFacts {
     return pingSentMs !== 0 && server.clocks.clusterNow() - sinceMs > core.options.nodeTimeoutMs;
   }
 
+  compareCopy(id: string): number | null {
+    const { topology, copies } = this.#parts.cluster;
+    const node = topology.find(id);
+    return node === NO_NODE ? null : (copies?.compareCopy(node) ?? null);
+  }
+
   mayStand(): boolean {
     const { cluster, server } = this.#parts;
     const isWilling = !cluster.core.options.replicaNoFailover && !server.persistence.isEnding;

@@ -1,17 +1,21 @@
 // The replication history that a data file belongs to, from its auxiliary fields.
 
 import type { SavedHistory } from '@slotmesh/replication';
+import { formatPosition, parsePosition, positionAt } from '@slotmesh/replication/internal';
 
 const ID = /^[0-9a-f]{40}$/;
+const POSITION = 'slotmesh-position';
 
 /** The name and the value of an auxiliary field. */
 export type AuxField = readonly [name: string, value: string];
 
-export function fieldsOf({ id, offset, streamDb }: SavedHistory): AuxField[] {
+export function fieldsOf(history: SavedHistory): AuxField[] {
+  const { id, offset, streamDb } = history;
   return [
     ['repl-stream-db', String(streamDb)],
     ['repl-id', id],
     ['repl-offset', String(offset)],
+    [POSITION, formatPosition({ ...positionAt(id, offset), ...history })],
   ];
 }
 
@@ -26,5 +30,7 @@ export function historyOf(aux: ReadonlyMap<string, string>): SavedHistory | null
   const id = aux.get('repl-id') ?? '';
   const offset = Number(aux.get('repl-offset') ?? -1);
   if (!ID.test(id) || !Number.isSafeInteger(offset) || offset < 0) return null;
-  return { id, offset, streamDb: streamDbOf(aux) };
+  const position = parsePosition(aux.get(POSITION));
+  const isSame = position?.id === id && position.offset === offset;
+  return { ...(isSame && position), id, offset, streamDb: streamDbOf(aux) };
 }

@@ -12,6 +12,7 @@ import type {
   SnapshotContent,
 } from '@slotmesh/replication';
 import {
+  formatPosition,
   Replication,
   type ReplicationEffect,
   type ReplicationInput,
@@ -22,6 +23,7 @@ import { fileFailureText } from '../runtime/error-text.ts';
 import type { Stage } from '../runtime/turn.ts';
 import { Failover } from './failover.ts';
 import { wordReplication } from './notices.ts';
+import { OwnPosition } from './own-position.ts';
 import { ReplicaConnections } from './replica-connections.ts';
 import { ReplicaIdentities } from './replica-identities.ts';
 import { portFacts } from './replication-facts.ts';
@@ -31,6 +33,7 @@ import { SnapshotSender } from './snapshot-sender.ts';
 import { StreamFiles } from './stream-files.ts';
 import { Upstream } from './upstream.ts';
 import { historyInRefusal } from './withheld-data.ts';
+import { WriteRescue } from './write-rescue.ts';
 
 /** A replica that was dropped for one of these does not read, so output for it would wait for ever. */
 const STUCK: ReadonlySet<ReplicaDrop> = new Set([
@@ -55,11 +58,7 @@ interface FollowOptions {
 
 /** What the guard of better copies adds to replication in a cluster. */
 interface CopyRules extends Pick<DurableReplication, 'intercept'> {
-  /** This replica must not ask its primary for data yet. */
-  readonly holdsLink: boolean;
   stamp(randomId: string): string;
-  historyToSave(known: SavedHistory | null): SavedHistory | null;
-  refused(reply: string): void;
 }
 
 /** Where commands append their changes. */
@@ -92,6 +91,10 @@ export class NodeReplication implements ReplicationPort, Stage {
   readonly #replicas = new ReplicaConnections();
   /** @internal */
   readonly identities: ReplicaIdentities;
+  /** @internal */
+  readonly position: OwnPosition;
+  /** @internal */
+  readonly rescue: WriteRescue;
   readonly #upstream: Upstream;
   readonly #sender: SnapshotSender;
   readonly #streamFiles: StreamFiles;
@@ -115,7 +118,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   #isSendingLittle = false;
   #membership: DurableReplication | null = null;
   readonly #tick = () => {
-    if (!this.copies?.holdsLink) this.#input({ kind: 'tick' });
+    this.#input({ kind: 'tick' });
     this.failover.check();
   };
 
@@ -129,9 +132,11 @@ export class NodeReplication implements ReplicationPort, Stage {
       fetched: () => this.#schedule(),
       lost: () => this.#replicas.endAll(),
     });
+    this.position = new OwnPosition(parts, this);
+    this.rescue = new WriteRescue(parts);
     this.#machine = this.#newMachine(null, false);
     this.feed = new Feed((database, args) => {
-      this.#machine.appendCommand(database, args);
+      this.#machine.appendCommand(database, args, this.position.counts(args));
       this.#schedule();
     });
     this.failover = new Failover({
@@ -186,6 +191,8 @@ export class NodeReplication implements ReplicationPort, Stage {
   start(saved: SavedHistory | null, startsAsReplica: boolean): void {
     this.#machine = this.#newMachine(saved, startsAsReplica);
     this.#machine.membership = this.#membership;
+    this.#machine.saveWritesBy(this.rescue.save);
+    this.position.begin();
     this.#awaitsPrimary = startsAsReplica;
     this.refresh();
     this.#parts.heartbeat.add('looking after replication', this.#tick);
@@ -196,6 +203,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   close(): void {
     this.#isClosed = true;
     this.#parts.heartbeat.remove(this.#tick);
+    this.rescue.end();
     this.#sender.close();
     this.#streamFiles.close();
     this.#upstream.close();
@@ -304,8 +312,10 @@ export class NodeReplication implements ReplicationPort, Stage {
     } else if (kind === 'partialSyncAccepted') this.#processor.moves.openSlots.closeAll();
     if (notice.kind === 'linkDropped' && notice.why === 'retryLater') {
       this.#primaryHistoryId = historyInRefusal(notice.reply);
-      this.copies?.refused(notice.reply);
     }
+    if (kind === 'promoted') this.position.begin();
+    if (kind === 'promoted' || kind === 'partialSyncAccepted' || kind === 'fullSyncFinished')
+      this.rescue.end();
     const [level, line] = wordReplication(notice, (client) => this.#replicas.name(client));
     log[level](line);
     // PSYNC FAILOVER promotes a replica without REPLICAOF.
@@ -354,6 +364,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       this.#earlyOrder = () => this.follow(host, port, { nodeId });
       return 'started';
     }
+    this.position.update();
     this.#awaitsPrimary = false;
     const { primaryAddress } = this.#machine;
     const isSame = primaryAddress?.host === host && primaryAddress.port === port;
@@ -393,6 +404,7 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   /** Makes this primary count its writes, although it may have no replica. */
   startCounting(): void {
+    this.position.update();
     this.#machine.startCounting();
     this.refresh();
   }
@@ -451,14 +463,13 @@ export class NodeReplication implements ReplicationPort, Stage {
     return this.#machine.selectBytes;
   }
 
-  savedHistory(): SavedHistory | null {
-    const known = this.#machine.savedHistory();
-    return this.copies === null ? known : this.copies.historyToSave(known);
+  /** @internal */
+  get positionText(): string {
+    return formatPosition(this.position.current);
   }
 
-  /** See `Replication`. */
-  quietFrom(history: SavedHistory): number {
-    return this.#machine.quietFrom(history);
+  savedHistory(): SavedHistory | null {
+    return this.position.saved;
   }
 
   replicasAt(offset: number): number {
@@ -492,6 +503,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     if (this.identities.answer(session, args)) return;
     if (!session.isReplica && this.copies?.intercept(session, args)) return;
     if (this.#membership?.intercept(session, args)) return;
+    this.position.update();
     this.#replicas.add(session);
     this.#input({
       kind: 'command',

@@ -2,6 +2,7 @@
 
 import type { AppendOnlyPort } from '@slotmesh/commands';
 import type { Random } from '@slotmesh/machine';
+import type { GivenUp } from '@slotmesh/replication/internal';
 import type { Config } from '../config/config.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import type { Clocks } from '../runtime/clocks.ts';
@@ -26,6 +27,11 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly members: () => Members | null;
   readonly persistence: Persistence;
   readonly appendOnly: AppendOnlyPort;
+  readonly keyspace: { readonly changeCount: number; readonly expiredCount: number };
+  /** See `ClusterCore`. */
+  readonly withholdsData: () => boolean;
+  /** See `LostWrites.keep`. */
+  readonly keepWrites: (writes: GivenUp, done: (isKept: boolean) => void) => { cancel(): void };
   /** The data are about to be deleted for those of the primary. */
   readonly dataReplaced: () => void;
   /** The data file, absolute. */

@@ -46,7 +46,7 @@ export interface StreamSessionParts {
   /** The stream cannot continue. `isTorn`: the data have a part of the command or transaction that failed. */
   readonly failed: (reason: string, isTorn: boolean) => void;
   /** So many more bytes of the stream have been executed. */
-  readonly applied: (bytes: number, db: number) => void;
+  readonly applied: (bytes: number, db: number, quietBytes: number) => void;
 }
 
 export class StreamSession {
@@ -147,7 +147,7 @@ export class StreamSession {
     } finally {
       clocks.endBatch();
     }
-    applied(stream.takeApplied(this.#refusal === null), database);
+    applied(stream.takeApplied(this.#refusal === null), database, stream.quietBytes);
     return isDone;
   }
 

@@ -182,8 +182,8 @@ export class Upstream implements PrimaryLinkListener {
       setReading: (on) => this.#link.setReading(on),
       killed: () => this.#link.fail(),
       failed: (reason, isTorn) => this.#applyFailed(printable(reason), isTorn),
-      applied: (bytes, streamDb) => {
-        this.#owner.machine().applied(bytes, streamDb);
+      applied: (bytes, streamDb, quietBytes) => {
+        this.#owner.machine().applied(bytes, streamDb, quietBytes);
         this.#owner.schedule();
         watcher?.applied();
       },

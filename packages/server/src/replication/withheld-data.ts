@@ -1,6 +1,6 @@
 // What a primary answers replicas while it withholds its data (`ClusterCore.withholdsData`): they keep theirs and try again later.
 //
-// The answer names the replica's history if that is the one that the primary has loaded, or a later one. A replica that has restarted too cannot know otherwise whether
+// The answer names the replica's history if the replica has the better copy. A replica that has restarted too cannot know otherwise whether
 // its offset is comparable with the primary's: its data may stem from an earlier primary. Other servers only read the word LOADING.
 
 const LOADING = 'LOADING Redis is loading the dataset in memory';

@@ -41,6 +41,8 @@ function clusterFields(
     ['import_active', importState.isActive ? 1 : 0],
   ];
   if (cluster.singleShard?.hasDatabases) fields.push(['single_shard_databases', 1]);
+  const position = ports.replication?.positionText;
+  if (position !== undefined) fields.push(['copy_position', position]);
   if (importState.text !== '') fields.push(['import_record', importState.text]);
   const { machine } = topology.labelsOf(self);
   if (machine) fields.push(['machine_name', machine]);

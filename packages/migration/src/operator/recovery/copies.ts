@@ -1,5 +1,12 @@
-// Compares the copies of a shard's data. Offsets only compare within one replication history; beyond that the operator has to decide.
+// Compares the copies of a shard's data. Between diverged ones the operator has to decide.
 
+import {
+  type CopyPosition,
+  compareCopies,
+  lineAfter,
+  parsePosition,
+  positionAt,
+} from '@slotmesh/replication/internal';
 import { keyCountOf } from '../../coordinator/replies.ts';
 import { count } from '../../plan/wording.ts';
 import { holdsOtherShard } from '../admin/agreement.ts';
@@ -8,18 +15,12 @@ import { refuse } from '../admin/errors.ts';
 import { isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
 import { hasFailingDisk, hasKeepers } from './shards.ts';
 
-/** A point in a replication history. */
-interface Position {
-  readonly history: string;
-  readonly offset: number;
-}
+const ORDER = { ahead: -1, behind: 1, same: 0, diverged: 0 } as const;
 
 /** The data of one running node. */
-export interface Copy extends Position {
+export interface Copy extends CopyPosition {
   readonly node: LiveNode;
   readonly keys: number;
-  /** Where its history has branched off from another. */
-  readonly fork: Position | null;
   /** Durable writes vouch that it has every acknowledged write. */
   readonly isComplete: boolean;
   /** Its record lists the node, although a restart may have cost it data since. */
@@ -38,6 +39,7 @@ export function copiesOf(shard: readonly SurveyedNode[], all: readonly SurveyedN
       (a, b) =>
         Number(b.isComplete) - Number(a.isComplete) ||
         (a.isComplete ? isFailing(a) - isFailing(b) || isPrimary(b) - isPrimary(a) : 0) ||
+        ORDER[compareCopies(a, b).relation] ||
         b.offset - a.offset ||
         b.keys - a.keys ||
         isPrimary(b) - isPrimary(a),
@@ -46,38 +48,38 @@ export function copiesOf(shard: readonly SurveyedNode[], all: readonly SurveyedN
 
 function copyOf(node: LiveNode, all: readonly SurveyedNode[]): Copy {
   const { info } = node.report;
-  const offset = Number(info.get('master_repl_offset') ?? 0);
-  const forkOffset = Number(info.get('second_repl_offset') ?? -1) - 1;
-  const fork =
-    forkOffset < 0 ? null : { history: info.get('master_replid2') ?? '', offset: forkOffset };
   const record = recordOf(node);
   // Without its keepers a member cannot know whether it has been dropped.
   const isMember = record?.mode === 'on' && record.role !== 'outsider' && hasKeepers(node, all);
   return {
     node,
     keys: keyCountOf(info),
-    // A restart or a promotion begins a new history, which equals the old one until something is written.
-    history: fork?.offset === offset ? fork.history : (info.get('master_replid') ?? node.id),
-    offset,
-    fork,
+    ...positionOf(node),
     isComplete: isMember || record?.role === 'leader',
     isListed: record?.members.includes(node.id) ?? false,
   };
 }
 
-/** Whether the history of `later` passes through `earlier`. */
-function continues(later: Copy, earlier: Copy): boolean {
-  const reaches = (end: Position | null) =>
-    end?.history === earlier.history && end.offset >= earlier.offset;
-  return reaches(later) || reaches(later.fork);
+/** Redis, Valkey and older releases report their offset, and one earlier history. */
+function positionOf({ id, report: { info } }: LiveNode): CopyPosition {
+  const offset = Number(info.get('master_repl_offset') ?? 0);
+  const forkOffset = Number(info.get('second_repl_offset') ?? -1) - 1;
+  const line =
+    forkOffset < 0 ? '' : lineAfter(positionAt(info.get('master_replid2') ?? id, forkOffset), 0);
+  return (
+    parsePosition(info.get('copy_position')) ?? {
+      ...positionAt(info.get('master_replid') ?? id, offset),
+      line,
+    }
+  );
 }
 
 /** Whether `other` is likely to have writes that `kept` lacks. Of two copies with different histories, each can be better. */
 export function mayBeBetter(other: Copy, kept: Copy): boolean {
   if (other === kept || kept.isComplete) return false;
   if (other.isComplete) return true;
-  if (continues(kept, other)) return false;
-  if (continues(other, kept)) return true;
+  const { relation, fork } = compareCopies(other, kept);
+  if (fork !== null && relation !== 'diverged') return relation === 'ahead';
   const isAhead = other.offset > kept.offset || other.keys > kept.keys;
   return other.keys > 0 && (isAhead || (other.isListed && !kept.isListed));
 }
@@ -127,7 +129,7 @@ export function copyLines(
   const standingOf = (copy: Copy): string => {
     if (copy.isComplete) return ', has every acknowledged write';
     if (copy.keys === 0 || copy === kept) return '';
-    return continues(kept, copy) || continues(copy, kept) ? '' : ', of another history';
+    return compareCopies(copy, kept).relation === 'diverged' ? ', of another history' : '';
   };
   return [
     ...copies.map((copy) => {

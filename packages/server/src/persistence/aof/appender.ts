@@ -223,6 +223,8 @@ export class Appender {
     this.#needsWitness = writer.sealedCount > sealedCount;
     this.#sealedHistory = history;
     this.#sealedMs = time.monotonicMs();
+    // An opening seal covers nothing, so the line of the history needs another one.
+    if (facts.mark === 'open' && history?.line) this.#seal({}, history);
   }
 
   /** A batch counts only when its last piece is in the file. */

@@ -1,0 +1,51 @@
+// Which of two copies of a shard should lead. One that has all writes of the other is better. If each has writes of its own, the later
+// primary's count, as the later term does in Raft. So a primary stamps the id of each history that it begins:
+//
+//   13 random digits   8 of the shard id   8 for the config epoch   11 random ones
+
+import { type CopyPosition, compareCopies, historyOfLastWrite } from './position.ts';
+
+const SHARD_AT = 13;
+const DIGITS = 8;
+const EPOCH_AT = SHARD_AT + DIGITS;
+const UNNAMED = '0'.repeat(SHARD_AT);
+
+export function stampedId(randomId: string, shardId: string, configEpoch: number): string {
+  if (shardId === '') return randomId;
+  const epoch = Math.min(configEpoch, 16 ** DIGITS - 1).toString(16);
+  const stamp = shardId.slice(0, DIGITS) + epoch.padStart(DIGITS, '0');
+  return randomId.slice(0, SHARD_AT) + stamp + randomId.slice(EPOCH_AT + DIGITS);
+}
+
+/** The id for data whose file names no history, such as a repaired one. They rank below every history of the shard. */
+export function unnamedId(randomId: string): string {
+  return UNNAMED + randomId.slice(SHARD_AT);
+}
+
+/** Whether a primary of this shard has begun the history. */
+export function isOfShard(id: string, shardId: string): boolean {
+  return id.slice(SHARD_AT, EPOCH_AT) === shardId.slice(0, DIGITS);
+}
+
+/** Positive if `copy` is better, negative if `other` is, and 0 if neither is. Null if the positions do not show it. */
+export function orderCopies(
+  copy: CopyPosition,
+  other: CopyPosition,
+  shardId: string,
+): number | null {
+  const { relation, fork } = compareCopies(copy, other);
+  if (relation === 'same') return 0;
+  // The data of another shard are ahead of an empty copy, too.
+  if (relation === 'ahead') return fork !== null || isOfShard(copy.id, shardId) ? 1 : null;
+  if (relation === 'behind') return fork !== null || isOfShard(other.id, shardId) ? -1 : null;
+  const sign = Math.sign(epochOf(copy, shardId) - epochOf(other, shardId));
+  return sign || (fork === null ? null : 0);
+}
+
+/** The epoch of the last write. NaN for the data of another shard, or of another kind of server. */
+function epochOf(copy: CopyPosition, shardId: string): number {
+  const id = historyOfLastWrite(copy);
+  if (id.startsWith(UNNAMED)) return -1;
+  if (isOfShard(id, shardId)) return Number.parseInt(id.slice(EPOCH_AT, EPOCH_AT + DIGITS), 16);
+  return Number.NaN;
+}

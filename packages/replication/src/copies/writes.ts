@@ -1,0 +1,26 @@
+// Hot path: per command of the stream. Which commands are writes. An unknown one is, so a mistake costs a needless file and no data.
+
+import type { Arguments } from '@slotmesh/resp';
+import { isWord } from '@slotmesh/resp/internal';
+
+export function isWrite(args: Arguments): boolean {
+  switch (args.ends[0] - args.starts[0]) {
+    case 4:
+      return !isWord(args, 0, 'PING') && !isWord(args, 0, 'EXEC');
+    case 5:
+      return !isWord(args, 0, 'MULTI');
+    case 6:
+      return !isWord(args, 0, 'SELECT');
+    case 7:
+      return !isWord(args, 0, 'PUBLISH') && !isNoteOfSlots(args);
+    case 8:
+      return !isWord(args, 0, 'REPLCONF') && !isWord(args, 0, 'SPUBLISH');
+    default:
+      return true;
+  }
+}
+
+function isNoteOfSlots(args: Arguments): boolean {
+  if (args.count < 2 || !isWord(args, 0, 'CLUSTER')) return false;
+  return isWord(args, 1, 'SETSLOT') || isWord(args, 1, 'SYNCSLOTS');
+}

@@ -1,0 +1,74 @@
+// Hot path: per command written, and per batch of the append-only file. Keeps the position of this node's data true: it counts the writes
+// of a primary that has no backlog, and leaves out what every copy would do by itself.
+
+import type { SavedHistory } from '@slotmesh/replication';
+import { type CopyPosition, isWrite, type Replication } from '@slotmesh/replication/internal';
+import type { Arguments } from '@slotmesh/resp';
+import { isWord } from '@slotmesh/resp/internal';
+import type { NodeReplicationParts } from './replication-parts.ts';
+
+interface PositionOwner {
+  readonly machine: Replication;
+  readonly role: 'primary' | 'replica';
+}
+
+export class OwnPosition {
+  readonly #parts: NodeReplicationParts;
+  readonly #owner: PositionOwner;
+  /** The changes of the keyspace that the position accounts for. Null until the first data are loaded. */
+  #countedChanges: number | null = null;
+
+  constructor(parts: NodeReplicationParts, owner: PositionOwner) {
+    this.#parts = parts;
+    this.#owner = owner;
+  }
+
+  /** To be called when the data are loaded, and after a promotion. */
+  begin(): void {
+    const { machine } = this.#owner;
+    this.#takeChanges();
+    if (machine.position.lastWrite < 0 && !this.#parts.isEmpty()) machine.noteData('unnamed');
+  }
+
+  /** All keys were deleted, because they belong to a cluster that this node has left. */
+  emptied(): void {
+    this.#takeChanges();
+    this.#owner.machine.noteData('emptied');
+  }
+
+  /** Whether a command of this primary is a write. An expiry is none, nor is what it cleans up while it serves no client. */
+  counts(args: Arguments): boolean {
+    if (!isWrite(args)) return false;
+    const isExpiry = !this.#takeChanges() && (isWord(args, 0, 'DEL') || isWord(args, 0, 'UNLINK'));
+    return !isExpiry && !this.#parts.withholdsData();
+  }
+
+  /** To be called before the position can reach another node or a file. */
+  update(): void {
+    const { machine, role } = this.#owner;
+    if (machine.isWriting || role !== 'primary' || this.#countedChanges === null) return;
+    if (!this.#takeChanges() || this.#parts.withholdsData()) return;
+    // A standalone server keeps offset 0 until it has had a replica, as Redis does.
+    if (machine.offset > 0 || this.#parts.members() !== null) machine.noteData('written');
+    else if (machine.position.lastWrite < 0) machine.noteData('unnamed');
+  }
+
+  get current(): CopyPosition & SavedHistory {
+    this.update();
+    return this.#owner.machine.position;
+  }
+
+  /** What the files have to name; null if the data have no history. */
+  get saved(): SavedHistory | null {
+    const position = this.current;
+    return position.offset > 0 || this.#owner.machine.savedHistory() !== null ? position : null;
+  }
+
+  /** Whether keys have changed since the last call, except by expiry. */
+  #takeChanges(): boolean {
+    const { changeCount, expiredCount } = this.#parts.keyspace;
+    const counted = this.#countedChanges;
+    this.#countedChanges = changeCount - expiredCount;
+    return this.#countedChanges !== counted;
+  }
+}

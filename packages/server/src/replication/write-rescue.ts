@@ -1,0 +1,69 @@
+// Before a full synchronization replaces the data, the writes that its snapshot lacks go to the files of lost writes.
+
+import type { GivenUp, WriteSaver } from '@slotmesh/replication/internal';
+import type { NodeReplicationParts } from './replication-parts.ts';
+
+interface Attempt {
+  /** Names the writes. The link may break, and its successor ask for the same ones. */
+  readonly key: string;
+  outcome: ReturnType<WriteSaver>;
+  cancel?: () => void;
+}
+
+export class WriteRescue {
+  /** The data are those of another shard, whose primary still has them. */
+  isLeavingShard = false;
+  readonly #parts: NodeReplicationParts;
+  #attempt: Attempt | null = null;
+  /** The key of the last attempt that has failed. */
+  #failedKey: string | null = null;
+
+  constructor(parts: NodeReplicationParts) {
+    this.#parts = parts;
+  }
+
+  readonly save: WriteSaver = (writes) => {
+    if (writes.forkOffset === null && (this.isLeavingShard || this.#parts.isEmpty()))
+      return 'saved';
+    const key = `${writes.historyId}/${writes.offset}/${writes.forkOffset}`;
+    const { outcome } = this.#attempt?.key === key ? this.#attempt : this.#begin(key, writes);
+    if (outcome === 'failed') {
+      this.#attempt = null;
+      this.#failedKey = key;
+    }
+    return outcome;
+  };
+
+  #begin(key: string, writes: GivenUp): Attempt {
+    this.#cancel();
+    const attempt: Attempt = { key, outcome: 'saving' };
+    this.#attempt = attempt;
+    const keeping = this.#parts.keepWrites(writes, (isKept) => {
+      attempt.outcome = isKept ? 'saved' : 'failed';
+    });
+    attempt.cancel = () => keeping.cancel();
+    return attempt;
+  }
+
+  /** An operator wants this replica to synchronize, although it has failed to save its writes. */
+  waive(): void {
+    if (this.#failedKey === null || this.#attempt?.outcome === 'saved') return;
+    this.#cancel();
+    this.#attempt = { key: this.#failedKey, outcome: 'saved' };
+    this.#parts.log.warning(
+      'CLUSTER REPLICATE gives up the writes that this replica could not save',
+    );
+  }
+
+  /** The data stay, or have been replaced. */
+  end(): void {
+    this.#cancel();
+    this.#failedKey = null;
+    this.isLeavingShard = false;
+  }
+
+  #cancel(): void {
+    if (this.#attempt?.outcome === 'saving') this.#attempt.cancel?.();
+    this.#attempt = null;
+  }
+}
