@@ -8,7 +8,7 @@ import { type CopyPosition, compareCopies, historyOfLastWrite } from './position
 const SHARD_AT = 13;
 const DIGITS = 8;
 const EPOCH_AT = SHARD_AT + DIGITS;
-const UNNAMED = '0'.repeat(SHARD_AT);
+const UNNAMED = '0'.repeat(2 * DIGITS);
 
 export function stampedId(randomId: string, shardId: string, configEpoch: number): string {
   if (shardId === '') return randomId;
@@ -19,7 +19,7 @@ export function stampedId(randomId: string, shardId: string, configEpoch: number
 
 /** The id for data whose file names no history, such as a repaired one. They rank below every history of the shard. */
 export function unnamedId(randomId: string): string {
-  return UNNAMED + randomId.slice(SHARD_AT);
+  return stampedId(randomId, UNNAMED, 0);
 }
 
 /** Whether a primary of this shard has begun the history. */
@@ -45,7 +45,7 @@ export function orderCopies(
 /** The epoch of the last write. NaN for the data of another shard, or of another kind of server. */
 function epochOf(copy: CopyPosition, shardId: string): number {
   const id = historyOfLastWrite(copy);
-  if (id.startsWith(UNNAMED)) return -1;
+  if (id.startsWith(UNNAMED, SHARD_AT)) return -1;
   if (isOfShard(id, shardId)) return Number.parseInt(id.slice(EPOCH_AT, EPOCH_AT + DIGITS), 16);
   return Number.NaN;
 }

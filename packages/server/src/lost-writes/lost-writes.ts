@@ -183,7 +183,9 @@ export class LostWrites {
     if (host.files.folders === undefined) return 0;
     if (this.#bound !== 'auto') return this.#bound;
     const saves = config.text('save') !== '' && config.text('dbfilename') !== '';
-    return saves || config.isOn('appendonly') ? Number.POSITIVE_INFINITY : 0;
+    // Its operator may save by hand.
+    const hasFile = this.#entriesOrNone().some(({ name }) => name === config.text('dbfilename'));
+    return saves || hasFile || config.isOn('appendonly') ? Number.POSITIVE_INFINITY : 0;
   }
 
   /** `newest` counts as the newest file, even if the clock was set back. */

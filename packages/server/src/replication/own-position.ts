@@ -48,9 +48,12 @@ export class OwnPosition {
     const { machine, role } = this.#owner;
     if (machine.isWriting || role !== 'primary' || this.#countedChanges === null) return;
     if (!this.#takeChanges() || this.#parts.withholdsData()) return;
-    // A standalone server keeps offset 0 until it has had a replica, as Redis does.
-    if (machine.offset > 0 || this.#parts.members() !== null) machine.noteData('written');
-    else if (machine.position.lastWrite < 0) machine.noteData('unnamed');
+    machine.noteData(this.#isUnshared ? 'unnamed' : 'written');
+  }
+
+  /** A standalone server keeps offset 0 until it has had a replica, as Redis does. */
+  get #isUnshared(): boolean {
+    return this.#owner.machine.offset === 0 && this.#parts.members() === null;
   }
 
   get current(): CopyPosition & SavedHistory {
@@ -60,8 +63,9 @@ export class OwnPosition {
 
   /** What the files have to name; null if the data have no history. */
   get saved(): SavedHistory | null {
-    const position = this.current;
-    return position.offset > 0 || this.#owner.machine.savedHistory() !== null ? position : null;
+    if (!this.#isUnshared) this.update();
+    const { machine } = this.#owner;
+    return machine.offset > 0 || machine.savedHistory() !== null ? machine.position : null;
   }
 
   /** Whether keys have changed since the last call, except by expiry. */
