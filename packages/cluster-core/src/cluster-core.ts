@@ -37,7 +37,7 @@ import { FailoverSink } from './failover-sink.ts';
 import { LateResume } from './late-resume.ts';
 import { Lease } from './lease.ts';
 import { comparisonWaitMs, findStrayKeys, mayHaveReplicas, recoveryWaitMs } from './loaded-data.ts';
-import { Operator } from './operator.ts';
+import { needsSave, Operator } from './operator.ts';
 import { decideRoute } from './route.ts';
 import { SlotChanges } from './slot-changes.ts';
 
@@ -422,9 +422,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     command: OperatorCommand,
     effects: EffectSink<ClusterEffect>,
   ): OperatorOutcome {
-    // These change nothing that an operator expects to be saved. The end of a handover comes only once.
-    const isAlwaysTaken = command.kind === 'endHandover' || command.kind === 'seekSuccessor';
-    if (this.#saveFailure !== null && !isAlwaysTaken) {
+    if (this.#saveFailure !== null && needsSave(command)) {
       const text = `ERR The cluster configuration cannot be changed, because it cannot be saved: ${this.#saveFailure}`;
       return { ok: false, text };
     }

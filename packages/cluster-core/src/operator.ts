@@ -251,3 +251,11 @@ function checkSlots(
   }
   return null;
 }
+
+/** Whether a command is refused while nodes.conf cannot be saved. */
+export function needsSave(command: OperatorCommand): boolean {
+  // The primary has decided. Its replica takes that as it takes news from the bus, and saves it later.
+  if (command.kind === 'setSlot') return command.mode !== 'follow';
+  // These change nothing that an operator expects to be saved. The end of a handover comes only once.
+  return command.kind !== 'endHandover' && command.kind !== 'seekSuccessor';
+}
