@@ -264,6 +264,63 @@ describe('a better copy that comes late', () => {
   });
 });
 
+describe('keepalives do not count', () => {
+  const PINGS = { ...ALWAYS, 'repl-ping-replica-period': '1' };
+
+  it.each([false, true])(
+    'an intact copy is elected after another replica has passed its offset; durable: %s',
+    (isOn) => {
+      const shard = new Shard({ isOn, directives: PINGS });
+      const { offset } = shard.nodes[2].server.replication;
+      shard.kill(0, 1, 2);
+      for (const node of [0, 1]) shard.restore(node, /./);
+      shard.start(0, 1);
+      while (shard.nodes[1].server.replication.offset <= offset) shard.advance(5000);
+      shard.start(2);
+      shard.until(() => shard.primary === 2);
+      expect(shard.whole()).toEqual(ALL);
+      expect(shard.shard.flatMap((node) => shard.setAside(node))).toEqual([]);
+    },
+  );
+
+  it('a former primary saves nothing if it is ahead only by them and by an expiry', () => {
+    const shard = new Shard({ isOn: false, directives: PINGS });
+    shard.ask(0, 'SET {b}short 1 PX 2000');
+    shard.advance(500);
+    shard.kill(1);
+    shard.advance(4000);
+    shard.kill(0, 2);
+    shard.start(1);
+    shard.ask(1, 'CLUSTER FAILOVER TAKEOVER');
+    shard.start(0, 2);
+    expect(shard.whole()).toEqual(ALL);
+    expect(shard.ask(1, 'INFO stats')).toContain('sync_full:2');
+    expect(shard.setAside(0)).toEqual([]);
+  });
+});
+
+it('an intact copy is saved although the primary with older files has handed over', () => {
+  const shard = new Shard(MODES['durable, always']);
+  shard.kill(0, 1, 2);
+  for (const node of [0, 1]) shard.restore(node, /./);
+  shard.start(0, 1);
+  shard.advance(LATE_MS);
+  const successor = 1 - (shard.primary as number);
+  expect(shard.ask(shard.primary as number, 'RPUSH b other')).toBe(11);
+  shard.ask(successor, 'CLUSTER FAILOVER');
+  shard.until(() => shard.primary === successor);
+  shard.start(2);
+  expect(shard.whole()).toEqual([11, 11, 11]);
+  expect(shard.shard.map((node) => shard.setAside(node).length)).toEqual([0, 0, 1]);
+});
+
+it('a replica that moves to another shard saves nothing', () => {
+  const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
+  expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');
+  shard.until(() => shard.ask(3, 'DBSIZE') === 0);
+  expect(shard.setAside(3)).toEqual([]);
+});
+
 describe('an operator may choose the worse copy', () => {
   it('by the restore of an RDB file in a shard that was stopped', () => {
     const shard = new Shard(MODES.RDB);
@@ -272,6 +329,17 @@ describe('an operator may choose the worse copy', () => {
     shard.start(0, 1, 2);
     expect(shard.whole()).toEqual([10, 10, 10]);
     expect(shard.setAside(1)).toHaveLength(1);
+  });
+
+  it('and the choice outlasts a restart before the replicas return', () => {
+    const shard = new Shard(MODES.RDB);
+    shard.stopAll();
+    DAMAGES['older data'](shard);
+    shard.start(0);
+    shard.advance(3000);
+    shard.stop(0, 'SAVE');
+    shard.start(0, 1, 2);
+    expect(shard.whole()).toEqual([10, 10, 10]);
   });
 
   it('by CLUSTER FAILOVER TAKEOVER', () => {
