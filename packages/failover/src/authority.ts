@@ -139,7 +139,7 @@ function isBehind({ topology, options, facts, nowMs }: Candidacy, primary: NodeI
   if (!topology.hasStatus(primary, StatusBit.steppedDown) || offset === 0) return false;
   const isAlive = nowMs - topology.dataReceivedMs(primary) <= options.nodeTimeoutMs;
   const own = facts.replicationOffset();
-  const isBetter = own > 0 && (facts.compareCopy(primary) ?? offset - own) < 0;
+  const isBetter = own > 0 && (facts.compareCopy?.(primary) ?? offset - own) < 0;
   return isAlive && (!isBetter || !facts.isDurable());
 }
 

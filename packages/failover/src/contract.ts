@@ -194,8 +194,6 @@ export interface FailoverFacts {
    * its data are, and never otherwise. It does not migrate to another shard. Null or missing: the shard is not in that mode.
    */
   isMember?(): boolean | null;
-  /** Positive if another node of this shard has a better copy than this one, negative for a worse one. Default, and null: the offsets decide. @internal */
-  compareCopy?(node: NodeIndex): number | null;
   /** For a replica: whether the link to its primary is up and synchronized. */
   primaryLinkUp(): boolean;
   /**
@@ -210,8 +208,14 @@ export interface FailoverFacts {
   keyCountInSlot(slot: number): number;
 }
 
-/** The facts as the rules take them: none is optional. */
-export type CompleteFacts = Required<FailoverFacts>;
+/** The facts as the rules take them: none that guards a rule is optional. */
+export type CompleteFacts = Required<FailoverFacts> & {
+  /**
+   * Positive if another node of this shard has a better copy than this one, negative for a worse one. Missing, and null: the offsets decide.
+   * It is not in `FailoverFacts`, because programs declare their facts as `Required<FailoverFacts>`.
+   */
+  compareCopy?(node: NodeIndex): number | null;
+};
 
 /** The part of the configuration that failover reads. It may be replaced while the node runs. */
 export interface FailoverOptions {
@@ -260,7 +264,7 @@ export interface ElectionPolicy {
 
 /** The replica whose primary has failed: `topology.self`. A strategy must not change the table. */
 export interface Candidate {
-  /** See {@link FailoverFacts}. @internal */
+  /** See `CompleteFacts`. @internal */
   readonly compareCopy?: (node: NodeIndex) => number | null;
   readonly topology: Topology;
   readonly options: FailoverOptions;

@@ -35,6 +35,5 @@ export function withDefaultFacts(facts: FailoverFacts): CompleteFacts {
     isDurable: () => facts.isDurable?.() ?? true,
     syncsEveryWrite: () => facts.syncsEveryWrite?.() ?? false,
     isMember: () => facts.isMember?.() ?? null,
-    compareCopy: (node) => facts.compareCopy?.(node) ?? null,
   };
 }

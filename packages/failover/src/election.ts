@@ -279,7 +279,7 @@ export class Election {
       topology: this.#topology,
       options,
       offset: this.#facts.replicationOffset(),
-      compareCopy: (node: NodeIndex) => this.#facts.compareCopy(node),
+      compareCopy: (node: NodeIndex) => this.#facts.compareCopy?.(node) ?? null,
     };
     if (options.electionPolicy !== undefined && !this.#hasPolicyFailed) {
       try {

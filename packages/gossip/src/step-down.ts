@@ -13,6 +13,12 @@
 import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { buildHeader } from './messages/header.ts';
 import type { GossipContext } from './state/context.ts';
+import type { GossipFacts } from './state/contract.ts';
+
+/** See `CompleteFacts` of failover. */
+interface CopyFacts {
+  compareCopy?(node: NodeIndex): number | null;
+}
 
 /**
  * Steps down until a replica has won. If no replica seems to have data, the wait ends at `untilMs`.
@@ -94,13 +100,13 @@ export function awaitProof(context: GossipContext, sender: NodeIndex, offset: nu
 /** Whether a replica that may be elected was heard within the last node timeout and is ahead of this primary. */
 export function hasElectableReplica(context: GossipContext): boolean {
   const { topology, options, nowMs, loadedOffset } = context;
+  const facts: GossipFacts & CopyFacts = context.facts;
   return topology.replicasOf(topology.self).some((replica) => {
     const isHeard = nowMs - topology.dataReceivedMs(replica) <= options.nodeTimeoutMs;
     const mayStand = !topology.hasStatus(replica, StatusBit.noFailover);
     // A replica that cannot be elected yet reports offset 0.
     const offset = topology.offsetOf(replica);
-    const isAhead =
-      offset > 0 && (context.facts.compareCopy?.(replica) ?? offset - loadedOffset) > 0;
-    return isHeard && mayStand && isAhead && (context.facts.yieldsTo?.(replica) ?? true);
+    const isAhead = offset > 0 && (facts.compareCopy?.(replica) ?? offset - loadedOffset) > 0;
+    return isHeard && mayStand && isAhead && (facts.yieldsTo?.(replica) ?? true);
   });
 }

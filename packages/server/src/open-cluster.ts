@@ -5,6 +5,7 @@ import { Automation } from './automation/automation.ts';
 import type { AutomationParts } from './automation/parts.ts';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';
+import type { CopiesPort } from './cluster/copies-port.ts';
 import { CutOffPrimary } from './cluster/cut-off-primary.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
@@ -92,7 +93,7 @@ export function openCluster(
     // A primary that has crashed must not wait for a replica whose file cannot catch up.
     const isUnfit = (): boolean =>
       lacksBase() || (feed.failure !== null && server.replication.role === 'replica');
-    const parts: ClusterNodeParts = {
+    const parts: ClusterNodeParts & { readonly facts: Pick<CopiesPort, 'compareCopy'> } = {
       host: server.security.hostFor('tls-cluster'),
       runId,
       config,

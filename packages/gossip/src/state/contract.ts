@@ -145,8 +145,6 @@ export interface GossipFacts {
   awaitsOffsetOf?(node: NodeIndex): boolean | null;
   /** Whether this primary may step down for a replica that is ahead. Default: true. */
   yieldsTo?(replica: NodeIndex): boolean;
-  /** Positive if another node of this shard has a better copy than this one, negative for a worse one. Default, and null: the offsets decide. @internal */
-  compareCopy?(node: NodeIndex): number | null;
 }
 
 /**

@@ -1,10 +1,12 @@
 // The guard of better copies, as the parts below it see it: see copies/copy-guard.ts.
 
 import type { LocalFacts } from '@slotmesh/cluster-core';
+import type { NodeIndex } from '@slotmesh/topology';
 
 /** What the cluster's rules and durable writes ask it. */
-export interface CopiesPort
-  extends Required<Pick<LocalFacts, 'awaitsOffsetOf' | 'yieldsTo' | 'compareCopy'>> {
+export interface CopiesPort extends Required<Pick<LocalFacts, 'awaitsOffsetOf' | 'yieldsTo'>> {
+  /** See `CompleteFacts` of failover. */
+  compareCopy(node: NodeIndex): number | null;
   /** Whether a step-down may be for a better copy. */
   readonly isInDoubt: boolean;
   /** An operator wants the data of this node, whatever other nodes have. */

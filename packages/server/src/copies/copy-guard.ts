@@ -215,7 +215,6 @@ export class CopyGuard implements ClusterFeature {
     return !this.#isDurable || (offer !== undefined && this.#mayLead(offer));
   }
 
-  /** See `FailoverFacts`. */
   compareCopy(node: NodeIndex): number | null {
     const { topology } = this.#parts.cluster;
     if (!topology.isPrimary(topology.self)) return this.#positions.compare(node);

@@ -1,4 +1,5 @@
 // While a shard may need an election, its nodes send each other their positions, because the header of the bus has only an offset.
+// An empty message takes a position back.
 
 import {
   type CopyPosition,
@@ -34,7 +35,8 @@ export class ShardPositions {
 
   receive(member: string, payload: Uint8Array): void {
     const position = parsePosition(latin1(payload));
-    if (position !== null) this.#sent.set(member, { position, atMs: this.#time.monotonicMs() });
+    if (position === null) this.#sent.delete(member);
+    else this.#sent.set(member, { position, atMs: this.#time.monotonicMs() });
   }
 
   tick(): void {
@@ -49,19 +51,26 @@ export class ShardPositions {
         : !this.#replication.isLinkUp || topology.isPfail(primary) || topology.isFail(primary);
     const ownId = topology.idOf(self);
     if (!mayElect || this.#cluster.isLoading) {
-      this.#sent.delete(ownId);
+      if (this.#sent.delete(ownId)) this.#send('');
       return;
     }
     const [position, last] = [this.#replication.position.current, this.#sent.get(ownId)];
     if (last?.position.lastWrite === position.lastWrite && nowMs - last.atMs < REPEAT_MS) return;
     this.#sent.set(ownId, { position, atMs: nowMs });
-    const payload = latin1Bytes(formatPosition(position));
+    this.#send(formatPosition(position));
+  }
+
+  #send(text: string): void {
+    const { topology } = this.#cluster;
+    const { self } = topology;
+    const primary = topology.primaryOf(self);
+    const payload = latin1Bytes(text);
     for (const node of topology.replicasOf(primary === NO_NODE ? self : primary)) {
       if (node !== self) this.#cluster.sendTo(topology.idOf(node), MESSAGE_TYPE, payload);
     }
   }
 
-  /** For a replica: `compareCopy` of `FailoverFacts`. */
+  /** For a replica: `compareCopy` of `CopiesPort`. */
   compare(node: NodeIndex): number | null {
     const { topology } = this.#cluster;
     const primary = topology.primaryOf(topology.self);
