@@ -258,6 +258,9 @@ importers:
       '@slotmesh/memory-host':
         specifier: workspace:^
         version: link:../../packages/memory-host
+      '@slotmesh/migration':
+        specifier: workspace:^
+        version: link:../../packages/migration
       '@slotmesh/node':
         specifier: workspace:^
         version: link:../node

@@ -180,6 +180,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'command-table',
       'extension',
       'prompt',
+      'migration',
       'server',
       'proxy-core',
       'memory-host',

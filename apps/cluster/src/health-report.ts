@@ -13,6 +13,7 @@ import {
   type ExtensionVersion,
   extensionVersionsOf,
   isSingleShard,
+  lostWritesNotes,
 } from '@slotmesh/migration/internal';
 
 export interface PrimaryInfo {
@@ -54,6 +55,7 @@ export function healthReportOf(
     ({ code }) =>
       code === 'AUTOMATION_WAITS' || (code === 'SINGLE_POINT_OF_FAILURE' && !isPlacementStrict),
   );
+  notes.push(...lostWritesNotes(nodes));
   const findings = all.filter((one) => !notes.includes(one));
   const isWorkingReplicaOf = (id: string) => (node: SurveyedNode) =>
     node.primary === id && node.report?.info.get('master_link_status') === 'up';

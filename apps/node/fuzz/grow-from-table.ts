@@ -14,7 +14,7 @@ const LEFT_OUT = new Set(
   (
     'shutdown debug config replicaof slaveof psync sync replconf failover save bgsave lastsave role client monitor wait ' +
     'info command time scan keys randomkey dbsize memory latency slowlog lolwut cluster object function hello auth dump ' +
-    'restore acl commandlog clusterscan module script bgrewriteaof quit reset subscribe psubscribe ssubscribe pubsub ' +
+    'restore acl commandlog clusterscan module script bgrewriteaof lostwrites quit reset subscribe psubscribe ssubscribe pubsub ' +
     'spop srandmember hrandfield zrandmember'
   ).split(' '),
 );

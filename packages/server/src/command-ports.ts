@@ -100,6 +100,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
     cluster: null,
     replication: server.replication,
     persistence: server.persistence,
+    lostWrites: server.lostWrites,
     appendOnly: parts.appendOnly,
     transfers: parts.transfers,
     exports: server.exports,
@@ -166,6 +167,7 @@ function facts(
 function resetStats({ server, upkeep, rates }: CommandPortsParts): void {
   Object.assign(server.clients.traffic, noTraffic());
   upkeep.resetCounts();
+  server.lostWrites.resetCounts();
   rates.reset();
 }
 

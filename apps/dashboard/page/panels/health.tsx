@@ -35,7 +35,7 @@ export function Health({ view, cluster, isLost }: ViewProps & { isLost: boolean 
         </div>
       </div>
       <FailoverNote view={view} />
-      <Findings findings={view.health.findings} />
+      <Findings findings={[...view.health.findings, ...(view.health.notes ?? [])]} />
     </section>
   );
 }

@@ -19,7 +19,7 @@ const WITHOUT_ROW: Readonly<Record<string, string>> = {
   'our node does not have its feature':
     'module|load module|loadex module|unload script|debug xcfgset xidmprecord',
   'no peer has it':
-    'cluster|automation cluster|durable cluster|events cluster|import cluster|pauseslotmigrations cluster|resumeslotmigrations cluster|single-shard',
+    'cluster|automation cluster|durable cluster|events cluster|import cluster|pauseslotmigrations cluster|resumeslotmigrations cluster|single-shard lostwrites',
 };
 
 /** The commands that a row measures, as `client` and as `client|list`. */

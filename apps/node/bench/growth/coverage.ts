@@ -24,7 +24,7 @@ const WITHOUT_TEMPLATE: Readonly<Record<string, string>> = {
   'it walks only the tables of the server or of the cluster': `
     acl|cat command|docs command|info command|list config|get config|set debug module|list latency|doctor latency|histogram
     latency|latest latency|reset client|capa cluster|addslots cluster|addslotsrange cluster|automation cluster|import cluster|cancelslotmigrations
-    cluster|count-failure-reports cluster|delslots cluster|delslotsrange cluster|durable cluster|events cluster|getslotmigrations
+    cluster|count-failure-reports cluster|delslots cluster|delslotsrange cluster|durable cluster|events lostwrites cluster|getslotmigrations
     cluster|keyslot cluster|links cluster|nodes cluster|pauseslotmigrations cluster|replicas cluster|reset cluster|single-shard
     cluster|resumeslotmigrations cluster|shards cluster|slaves cluster|slot-stats cluster|slots`,
 };

@@ -39,6 +39,7 @@ const COMMANDS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['cli', async (args) => runPart(import('../cli/main.ts'), args)],
   ['dashboard', async (args) => runPart(import('../dashboard/main.ts'), args)],
   ['aof', async (args) => runPart(import('../aof/main.ts'), args)],
+  ['lost-writes', async (args) => runPart(import('../lost-writes/main.ts'), args)],
   ['proxy', async (args) => becomeProgram('@slotmesh/proxy', await withFreePort(args, PROXY_PORT))],
   ['node', runNode],
   ...CLUSTER_COMMANDS.map((name): [string, Run] => [

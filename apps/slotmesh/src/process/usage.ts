@@ -27,6 +27,7 @@ Commands for a running cluster, with the address of any node, such as 127.0.0.1:
   durable ADDR on|off    on: no failover loses an acknowledged write
   single-shard ADDR on   one shard for good, in which commands may cross slots; 'off' ends that
   recover ADDR           brings back shards that are down
+  lost-writes ADDR       lists, prints or deletes the writes that nodes have given up
   scale ADDR --shards N  changes the shape of a cluster whose nodes run with --join
   automation ADDR pause  stops such a cluster from changing itself, until 'resume'
   rebalance ADDR         moves slots so that every primary has its share

@@ -152,4 +152,19 @@ export const REPLICATION = [
     summary: 'Begins to write the append-only file anew, from the present data',
     complexity: 'O(1)',
   },
+  {
+    name: 'lostwrites',
+    arity: -2,
+    flags: 'admin noscript loading stale no_multi',
+    since: '9.0.0',
+    summary: 'Lists, reads or deletes the files of the writes that this node has given up',
+    complexity: 'O(N), N files in the folder or bytes read',
+    arguments: [
+      oneOf('action', [
+        token('list', 'LIST'),
+        block('read', [arg('name'), arg('offset', 'integer')], { token: 'READ' }),
+        arg('name', 'string', { token: 'DELETE' }),
+      ]),
+    ],
+  },
 ] as const satisfies readonly Row[];

@@ -12,6 +12,7 @@ export { announcedNames, commandsWith } from '../extended-commands.ts';
 export { ExtensionError } from '../extensions/check-extension.ts';
 export type { AutomationPort } from '../ports/automation-port.ts';
 export type { ClusterPort, CutOffPort, SentinelPort } from '../ports/cluster-port.ts';
+export type { LostWritesFile, LostWritesPort } from '../ports/lost-writes-port.ts';
 export type { PersistenceFacts, PersistencePort } from '../ports/persistence-port.ts';
 export type { AuthPort, ClockPort, Ports, ServerFacts, ServerPort } from '../ports/ports.ts';
 export type { ReplicationPort } from '../ports/replication-port.ts';

@@ -19,6 +19,7 @@ import type { Keyspace } from '@slotmesh/keyspace';
 import type { Session } from '../sessions/session.ts';
 import type { AppendOnlyPort } from './append-only-port.ts';
 import type { ClusterPort } from './cluster-port.ts';
+import type { LostWritesPort } from './lost-writes-port.ts';
 import type { PersistencePort } from './persistence-port.ts';
 import type { ReplicationPort } from './replication-port.ts';
 import type { SlotExportPort } from './slot-export-port.ts';
@@ -50,6 +51,8 @@ export interface Ports {
   readonly persistence?: PersistencePort | null;
   /** Null or missing: there is no append-only file. */
   readonly appendOnly?: AppendOnlyPort | null;
+  /** Missing: LOSTWRITES is refused. @internal */
+  readonly lostWrites?: LostWritesPort;
 }
 
 /** The clocks that commands read. */

@@ -50,6 +50,8 @@ export {
   shapeProblem,
 } from '../operator/automation/record.ts';
 export { type Round, Steward, type StewardOptions } from '../operator/automation/steward.ts';
+export { type KeyCommand, KeyCommands } from '../operator/backup/key-commands.ts';
 export { RdbCensus } from '../operator/backup/rdb-census.ts';
 export { SyncAnswer } from '../operator/backup/sync-answer.ts';
 export { type ExtensionVersion, extensionVersionsOf } from '../operator/health/extension-health.ts';
+export { lostWritesNotes } from '../operator/health/lost-writes.ts';

@@ -53,6 +53,8 @@ export interface Health {
   readonly problem: string | null;
   /** Failures first. */
   readonly findings: readonly Finding[];
+  /** Findings that do not count for the status: lost writes. Missing if there are none. */
+  readonly notes?: readonly Finding[];
 }
 
 /** A member of the cluster. */

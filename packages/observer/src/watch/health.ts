@@ -1,6 +1,7 @@
 // The findings of `slotmesh check`, for replies that were not read at one moment.
 
 import { slotsToCount } from '@slotmesh/migration';
+import { lostWritesNotes } from '@slotmesh/migration/internal';
 import { checkHealth, type Finding, type FindingCode } from '@slotmesh/migration/operator';
 import type { Health } from '../view/view.ts';
 import { isLive, type Member } from './members.ts';
@@ -19,14 +20,21 @@ export class HealthJudge {
   #sinceMs = new Map<string, number>();
 
   judge(members: readonly Member[], nowMs: number): Health {
-    const all = checkHealth(withLatestInfo(members));
+    const nodes = withLatestInfo(members);
+    const all = checkHealth(nodes);
+    const notes = lostWritesNotes(nodes);
     this.#sinceMs = new Map(
       all.map(({ message }) => [message, this.#sinceMs.get(message) ?? nowMs]),
     );
     const isLasting = ({ code, message }: Finding) =>
       !PASSING.has(code) || nowMs - (this.#sinceMs.get(message) ?? nowMs) >= PASSING_MS_MAX;
     const findings = all.filter(isLasting);
-    return { status: findings[0]?.severity ?? 'ok', problem: null, findings };
+    return {
+      status: findings[0]?.severity ?? 'ok',
+      problem: null,
+      findings,
+      ...(notes.length > 0 && { notes }),
+    };
   }
 }
 

@@ -9,7 +9,16 @@ export const FOR_ONE_NODE: CommandRule = {
 
 /** Names of commands. `acl|*` are all subcommands without a rule of their own. */
 const OF_ONE_NODE = [
-  ...['bgrewriteaof', 'bgsave', 'debug|*', 'failover', 'migrate', 'module|*', 'monitor'],
+  ...[
+    'bgrewriteaof',
+    'bgsave',
+    'debug|*',
+    'failover',
+    'lostwrites',
+    'migrate',
+    'module|*',
+    'monitor',
+  ],
   ...['pfdebug', 'pfselftest', 'psync', 'replconf', 'replicaof', 'restore-asking', 'save'],
   ...['shutdown', 'slaveof', 'swapdb', 'sync', 'latency|*', 'acl|*'],
   ...['memory|doctor', 'memory|malloc-stats', 'memory|stats'],

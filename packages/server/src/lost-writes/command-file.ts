@@ -17,7 +17,7 @@ export interface HistoryEnd {
   readonly endOffset: number;
 }
 
-function isWrite(command: Arguments): boolean {
+export function isWrite(command: Arguments): boolean {
   if (!isWord(command, 0, 'CLUSTER')) return !NO_WRITES.some((name) => isWord(command, 0, name));
   if (command.count < 3) return false;
   return (

@@ -4,6 +4,7 @@
 //   dump.rdb.set-aside-OFFSET-ID.COUNT-keys.rdb               a whole copy
 //   dump.rdb.set-aside-OFFSET-ID                              a whole copy of release 0.5.0
 
+import type { LostWritesFile } from '@slotmesh/commands/internal';
 import type { FolderEntry } from '../runtime/host.ts';
 
 const SUFFIX = /^-(\d+-\w{1,8})(?:\.from-(\d+)\.(\d+)-writes\.aof|\.(\d+)-keys\.rdb)?$/;
@@ -15,13 +16,9 @@ export type Loss =
   | { readonly kind: 'commands'; readonly count: number; readonly forkOffset: number }
   | { readonly kind: 'copy'; readonly count: number };
 
-export interface KeptFile extends FolderEntry {
+export interface KeptFile extends LostWritesFile {
   /** `OFFSET-ID` of the last write. */
   readonly position: string;
-  /** Null for a whole copy. */
-  readonly forkOffset: number | null;
-  /** Null for a file of release 0.5.0. */
-  readonly count: number | null;
 }
 
 /** `stem` is `<dbfilename>.set-aside`. */
@@ -31,11 +28,16 @@ export function fileName(stem: string, position: string, loss: Loss): string {
     : `${stem}-${position}.from-${loss.forkOffset}.${loss.count}-writes.aof`;
 }
 
+/** Null unless this is the name of such a file. No path is. */
+export function matchName(stem: string, name: string): RegExpExecArray | null {
+  return name.startsWith(stem) ? SUFFIX.exec(name.slice(stem.length)) : null;
+}
+
 /** The oldest first. */
 export function keptFiles(stem: string, entries: readonly FolderEntry[]): KeptFile[] {
   const number = (text?: string) => (text === undefined ? null : Number(text));
   const files = entries.flatMap((entry) => {
-    const match = entry.name.startsWith(stem) ? SUFFIX.exec(entry.name.slice(stem.length)) : null;
+    const match = matchName(stem, entry.name);
     if (match === null) return [];
     const [, position, fork, writes, keys] = match;
     return [{ ...entry, position, forkOffset: number(fork), count: number(writes ?? keys) }];

@@ -1,21 +1,33 @@
 // The store of the writes that this node has given up. It keeps the commands after the fork where the node still has them, and
 // otherwise the whole copy. The folder `copies` decides when a node gives writes up.
 
-import type { CommandProcessor } from '@slotmesh/commands/internal';
+import type { CommandProcessor, LostWritesPort } from '@slotmesh/commands/internal';
 import { runTask } from '@slotmesh/machine/internal';
+import type { InfoField } from '@slotmesh/metrics';
 import type { Config } from '../config/config.ts';
 import { type Steps, waitFor } from '../persistence/aof/steps.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import { fileFailureText } from '../runtime/error-text.ts';
 import type { FileDone, FolderEntry, Host, Log } from '../runtime/host.ts';
 import type { DataWatcher } from '../runtime/instruments.ts';
+import { fromAppendOnly } from './appended-writes.ts';
+import { Downloads } from './downloads.ts';
 import { Draft } from './draft.ts';
-import { beyondBound, fileName, type KeptFile, keptFiles, type Loss } from './kept-files.ts';
-import { fromStream, type GivenUp, pause, wholeCopy } from './sources.ts';
+import {
+  beyondBound,
+  fileName,
+  type KeptFile,
+  keptFiles,
+  type Loss,
+  matchName,
+} from './kept-files.ts';
+import { CANCELLED, fromStream, type GivenUp, pause, wholeCopy } from './sources.ts';
 
 const BOUND = 'slotmesh-lost-writes-max-size';
 const SCRIPT_POLL_MS = 100;
-const CANCELLED = new Error('cancelled');
+/** INFO notices after this time that an operator has moved files. */
+const LISTING_MS = 60_000;
+const NO_SUCH_FILE = 'ERR no such file of lost writes';
 
 export interface LostWritesParts {
   readonly host: Host;
@@ -29,17 +41,22 @@ export interface LostWritesParts {
 
 type Covered = Pick<KeptFile, 'position' | 'forkOffset'>;
 
-export class LostWrites {
+const errorReply = (failure: unknown): string => `ERR ${fileFailureText(failure)}`;
+
+export class LostWrites implements LostWritesPort {
   readonly #parts: LostWritesParts;
   /** Since the start. `unsaved`: losses that got no file. `removed`: files that the bound has removed. */
   readonly #counts = { commands: 0, copies: 0, unsaved: 0, removed: 0 };
   readonly #removing = new Set<string>();
+  readonly #downloads: Downloads;
+  #listing: { readonly files: readonly KeptFile[]; readonly atMs: number } | null = null;
   #last: Covered | null = null;
   #draftCount = 0;
   #isClosed = false;
 
   constructor(parts: LostWritesParts) {
     this.#parts = parts;
+    this.#downloads = new Downloads(parts.host);
     parts.config.onChange([BOUND], () => {
       // CONFIG SET may still take the value back, if another of its directives fails.
       parts.host.time.soon(() => this.#applyBound());
@@ -61,6 +78,67 @@ export class LostWrites {
 
   close(): void {
     this.#isClosed = true;
+    this.#downloads.close();
+  }
+
+  // ---- commands ----------------------------------------------------------------------------------------------------
+
+  fields(): InfoField[] {
+    const atMs = this.#parts.host.time.monotonicMs();
+    if (this.#listing === null || atMs - this.#listing.atMs > LISTING_MS) {
+      this.#listing = { files: this.#files(), atMs };
+    }
+    const { files } = this.#listing;
+    const { commands, copies, unsaved, removed } = this.#counts;
+    return [
+      ['lost_writes_files', files.length],
+      ['lost_writes_bytes', files.reduce((sum, file) => sum + file.sizeBytes, 0)],
+      ['lost_writes_commands', commands],
+      ['lost_writes_copies', copies],
+      ['lost_writes_unsaved', unsaved],
+      ['lost_writes_removed_files', removed],
+    ];
+  }
+
+  resetCounts(): void {
+    Object.assign(this.#counts, { commands: 0, copies: 0, unsaved: 0, removed: 0 });
+  }
+
+  list(): readonly KeptFile[] | string {
+    this.#listing = null;
+    try {
+      return keptFiles(this.#stem, this.#entries());
+    } catch (error) {
+      return errorReply(error);
+    }
+  }
+
+  read(name: string, offset: number, done: (result: Uint8Array | string) => void): void {
+    if (!this.#accepts(name)) {
+      done(NO_SUCH_FILE);
+      return;
+    }
+    runTask(
+      this.#downloads.read(this.#pathOf(name), offset),
+      (wait, resume) => wait(resume),
+      (bytes) => done(bytes ?? NO_SUCH_FILE),
+      (error) => done(errorReply(error)),
+    );
+  }
+
+  delete(name: string, done: (error: string | null) => void): void {
+    if (!this.#accepts(name)) {
+      done(NO_SUCH_FILE);
+      return;
+    }
+    this.#parts.log.notice(
+      `Removing the lost writes in ${this.#pathOf(name)} at a client's request`,
+    );
+    this.#remove(name, (failure) => done(failure && errorReply(failure)));
+  }
+
+  #accepts(name: string): boolean {
+    return this.#parts.host.files.folders !== undefined && matchName(this.#stem, name) !== null;
   }
 
   // ---- keeping -----------------------------------------------------------------------------------------------------
@@ -92,7 +170,7 @@ export class LostWrites {
   }
 
   *#keep(given: GivenUp): Steps {
-    const { host, persistence, processor } = this.#parts;
+    const { host, config, persistence, processor } = this.#parts;
     const { forkOffset } = given;
     const position = `${given.offset}-${given.historyId.slice(0, 8)}`;
     const covers = (known: Covered): boolean =>
@@ -103,6 +181,7 @@ export class LostWrites {
     const save = (source: (draft: Draft) => Steps<Loss | null>) =>
       this.#save(given, position, source);
     if (yield* save((draft) => fromStream(given, draft, host.time))) return;
+    if (yield* save((draft) => fromAppendOnly(given, draft, host.files, config))) return;
     while (processor().availability.isBusy) yield* pause(host.time, SCRIPT_POLL_MS);
     const { databases, code } = processor().dataset;
     const isEmpty =
@@ -153,6 +232,7 @@ export class LostWrites {
     const { log, watcher } = this.#parts;
     const isCopy = loss.kind === 'copy';
     this.#last = { position, forkOffset: isCopy ? null : loss.forkOffset };
+    this.#listing = null;
     if (isCopy) this.#counts.copies++;
     else this.#counts.commands += loss.count;
     const plural = loss.count === 1 ? '' : 's';
@@ -239,6 +319,8 @@ export class LostWrites {
     this.#removing.add(name);
     host.files.folders?.remove(this.#pathOf(name), (failure) => {
       this.#removing.delete(name);
+      this.#listing = null;
+      this.#downloads.forget(this.#pathOf(name));
       if (failure !== null) log.warning(`Can't remove ${name}: ${fileFailureText(failure)}`);
       done(failure);
     });

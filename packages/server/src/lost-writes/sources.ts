@@ -12,6 +12,9 @@ import type { Loss } from './kept-files.ts';
 
 const SLICE_BYTES: number = 64 * 1024;
 
+/** Thrown at a wait of a source whose result is no longer wanted. */
+export const CANCELLED: Error = new Error('cancelled');
+
 /** The writes that a node gives up. */
 export interface GivenUp {
   /** The position of the last write. It names the file, so a repeat is harmless and counts once. */

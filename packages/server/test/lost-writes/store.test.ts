@@ -107,3 +107,30 @@ it('by default spares the newest file, the newest copy and the files of 0.5.0', 
   const entries = names.map((name, modifiedMs) => ({ name, modifiedMs, sizeBytes: 2 ** 32 }));
   expect(beyondBound(keptFiles('s', entries), 'auto').map(({ name }) => name)).toEqual([names[1]]);
 });
+
+it('counts a loss once, also without a file', () => {
+  const store = new Store({ save: '' });
+  for (let i = 0; i < 2; i++) store.keep(streamOf('INCR a', 'INCR b'));
+  const metrics = store.nodes[0].server.metrics();
+  expect(metrics).toContain('slotmesh_lost_writes_commands_total 2\n');
+  expect(metrics).toContain('slotmesh_lost_writes_unsaved_total 1\n');
+});
+
+it('lets administrators read and delete its files, and no others', () => {
+  const store = new Store();
+  store.keep(streamOf('INCR a'));
+  store.ask(0, 'SAVE');
+  const name = store.paths[0].slice(1);
+  for (const other of ['dump.rdb', `/${name}`, `${name}/../dump.rdb`]) {
+    for (const command of [`READ ${other} 0`, `DELETE ${other}`]) {
+      expect(String(store.ask(0, `LOSTWRITES ${command}`))).toContain('no such file');
+    }
+  }
+  store.ask(0, 'ACL SETUSER app on nopass ~* +@all -@admin');
+  expect(store.ask(0, 'ACL DRYRUN app LOSTWRITES LIST')).toContain('no permissions');
+  expect(store.ask(0, `LOSTWRITES READ ${name} 1`)).toMatch(/^HISTORY.*INCR/s);
+  expect(store.ask(0, `LOSTWRITES READ ${name} 9999`)).toBe('');
+  expect(store.nodes[0].server.metrics()).toContain('slotmesh_lost_writes_files 1\n');
+  expect([store.ask(0, `LOSTWRITES DELETE ${name}`), store.paths]).toEqual(['OK', []]);
+  expect(store.nodes[0].server.metrics()).toContain('slotmesh_lost_writes_files 0\n');
+});

@@ -1,5 +1,6 @@
 import type { FamilyHandlers } from '../../engine/command-handler.ts';
 import { failoverCommand } from './failover.ts';
+import { lostwritesCommand } from './lost-writes.ts';
 import { bgrewriteaofCommand, bgsaveCommand, lastsaveCommand, saveCommand } from './persistence.ts';
 import {
   psyncCommand,
@@ -25,4 +26,5 @@ export const REPLICATION: FamilyHandlers<'replication'> = {
   bgsave: bgsaveCommand,
   bgrewriteaof: bgrewriteaofCommand,
   lastsave: lastsaveCommand,
+  lostwrites: lostwritesCommand,
 };

@@ -10,7 +10,7 @@ import { UNTIL_SAVED } from '../../services/blocking/waits.ts';
 const IN_PROGRESS = 'ERR Background save already in progress';
 /** The real server says no more than this either; its log does. */
 const FAILED = 'ERR';
-const NOT_SUPPORTED = 'ERR this server keeps keys in memory only';
+export const NOT_SUPPORTED = 'ERR this server keeps keys in memory only';
 const SAVE_ERRORS: Readonly<Record<SaveOutcome, string | null>> = {
   ok: null,
   inProgress: IN_PROGRESS,
@@ -29,26 +29,26 @@ export function saveCommand(context: CommandContext): void {
   answerWhenDone(context, (done) => persistence.save((outcome) => done(SAVE_ERRORS[outcome])));
 }
 
-/** Starts work with the disk, and blocks the client unless it is done at once. `done` takes the error, or null for OK. */
+/** Starts work with the disk, and blocks the client unless it is done at once. `done` takes the error, bytes to return, or null for OK. */
 export function answerWhenDone(
   { session, server }: CommandContext,
-  start: (done: (error: string | null) => void) => void,
+  start: (done: (result: string | Uint8Array | null) => void) => void,
 ): void {
   const { waiting, stats } = server;
-  const answer = (error: string | null): void => {
-    if (error === null) {
-      session.reply.simple('OK');
-      return;
+  const answer = (result: string | Uint8Array | null): void => {
+    if (result === null) session.reply.simple('OK');
+    else if (typeof result !== 'string') session.reply.bulk(result);
+    else {
+      stats.countError(result);
+      session.reply.error(result);
     }
-    stats.countError(error);
-    session.reply.error(error);
   };
   let isDone = false;
   let isBlocked = false;
-  start((error) => {
+  start((result) => {
     isDone = true;
-    if (isBlocked) waiting.answer(session, () => answer(error));
-    else answer(error);
+    if (isBlocked) waiting.answer(session, () => answer(result));
+    else answer(result);
   });
   if (isDone) return;
   isBlocked = true;

@@ -19,6 +19,7 @@ export function slotmeshSection({ server }: InfoSource): InfoFields {
     ['memory_budget', server.budget.limitBytes],
     ['memory_budget_used', server.budget.usedBytes],
     ['memory_budget_refusals', server.budget.refusals],
+    ...(server.ports.lostWrites?.fields() ?? []),
   ];
   if (isReady !== undefined) fields.push(['ready', isReady ? 1 : 0]);
   return cluster === null ? fields : [...fields, ...clusterFields(server, cluster)];

@@ -66,6 +66,7 @@ interface Key extends Omit<KeyCommand, 'command'> {
   readonly expireAtMs: RdbTime;
 }
 
+/** Turns the chunks of an RDB file into commands. */
 export class KeyCommands implements RdbEntryVisitor {
   readonly takesPacked = false;
   readonly streamGroups: RdbGroupVisitor = {

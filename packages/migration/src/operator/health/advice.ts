@@ -50,6 +50,10 @@ export const ADVICE = {
     "Add a node in a third place with 'add-node --replica'. The keepers then spread by themselves.",
   spreadPrimaries: "Move a primary elsewhere with 'failover --from NODE'. It takes three places.",
   tooFewPrimaries: "Run 'durable ADDRESS on', which needs three nodes, or grow to three primaries.",
+  lostWrites:
+    "Read them with 'slotmesh lost-writes ADDRESS --print', and remove them with --delete.",
+  lostWritesDropped:
+    'See its log. To keep such writes, give slotmesh-lost-writes-max-size a larger size.',
 } as const;
 
 /** The advice with the name of a node in place of the word NODE. */

@@ -41,6 +41,8 @@ export type FindingCode =
   | 'AUTOMATION_WAITS'
   /** A shard refuses commands on keys until the cut-over of its import. */
   | 'IMPORT_UNFINISHED'
+  /** A node has given up writes. Only in the notes of `slotmesh check` and of the dashboard. */
+  | 'LOST_WRITES'
   | 'MEMORY_NEAR_LIMIT';
 
 /** Something that is wrong with a cluster. */

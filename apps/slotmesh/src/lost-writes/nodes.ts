@@ -1,0 +1,155 @@
+// Finds the nodes behind an address, and reads their files of lost writes.
+
+import { NodeConnections } from '@slotmesh/cluster';
+import {
+  type Address,
+  createTlsClient,
+  type Destination,
+  formatAddress,
+  withLoginAdvice,
+} from '@slotmesh/connect';
+import { ClusterAdmin, type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/migration';
+import { type CommandArgument, loginCommands, type Reply, ReplyError } from '@slotmesh/resp';
+import { fieldsOf, type Info, infoOf, listOf, textOf } from '@slotmesh/resp/internal';
+
+const TIMEOUT_MS = 10_000;
+/** After a long pause of the reader, the node has to read a file from its start again. */
+const READ_TIMEOUT_MS = 120_000;
+
+/** A node does not answer, refuses a command, or has a damaged file. */
+export class NodeError extends Error {}
+
+export interface Node {
+  readonly name: string;
+  readonly address: Address;
+}
+
+export interface SavedFile {
+  readonly node: Node;
+  readonly name: string;
+  readonly kind: string;
+  /** Commands or keys; null if the node does not know. */
+  readonly count: number | null;
+  readonly bytes: number;
+  readonly timeMs: number;
+  /** Null for a whole copy. */
+  readonly forkOffset: number | null;
+}
+
+export interface Inventory {
+  readonly files: SavedFile[];
+  /** About lost writes that no file has. */
+  readonly notes: string[];
+  /** Why there may be more files. */
+  readonly problems: string[];
+}
+
+export class Nodes {
+  readonly #connections: NodeConnections;
+  readonly #seed: Node;
+
+  constructor({ addresses: [address], login, tls }: Destination) {
+    const auth = loginCommands(login).at(0) ?? null;
+    this.#connections = new NodeConnections(auth, createTlsClient(tls, [address]));
+    this.#seed = { name: formatAddress(address), address };
+  }
+
+  close(): void {
+    this.#connections.close();
+  }
+
+  async inventory(): Promise<Inventory> {
+    const inventory: Inventory = { files: [], notes: [], problems: [] };
+    const seed = this.#seed;
+    const info = infoOf(await this.call(seed, ['INFO', 'default', 'slotmesh']));
+    // A proxy passes for a standalone server in INFO. The survey recognizes it.
+    const table = await this.#send(seed, ['CLUSTER', 'NODES'], TIMEOUT_MS);
+    if (info.get('cluster_enabled') !== '1' && table instanceof ReplyError) {
+      await this.#add(inventory, seed, info);
+      return inventory;
+    }
+    const nodes = await this.#connections.run(new ClusterAdmin({ seeds: [seed.address] }).nodes());
+    for (const { name, report, silence } of nodes) {
+      if (report === null) inventory.problems.push(`${name} may have more: ${silence}`);
+      else await this.#add(inventory, { name, address: report.address }, report.info);
+    }
+    return inventory;
+  }
+
+  async #add({ files, notes, problems }: Inventory, node: Node, info: Info): Promise<void> {
+    if (!info.has('lost_writes_files')) {
+      notes.push(`${node.name} keeps no lost writes: it is another server, or an older release.`);
+      return;
+    }
+    const [unsaved, removed] = ['unsaved', 'removed_files'].map((field) =>
+      Number(info.get(`lost_writes_${field}`)),
+    );
+    if (unsaved + removed > 0) {
+      notes.push(
+        `${node.name} has dropped lost writes (losses without a file: ${unsaved}, removed files: ${removed}). See its log, and slotmesh-lost-writes-max-size.`,
+      );
+    }
+    try {
+      for (const one of listOf(await this.call(node, ['LOSTWRITES', 'LIST']))) {
+        files.push(fileOf(node, one));
+      }
+    } catch (error) {
+      if (!(error instanceof NodeError)) throw error;
+      problems.push(error.message);
+    }
+  }
+
+  async *read({ node, name, bytes }: SavedFile): AsyncGenerator<Uint8Array> {
+    for (let offset = 0; offset < bytes; ) {
+      const chunk = await this.call(
+        node,
+        ['LOSTWRITES', 'READ', name, `${offset}`],
+        READ_TIMEOUT_MS,
+      );
+      if (!(chunk instanceof Uint8Array) || chunk.length === 0) {
+        throw new NodeError(`${node.name}: ${name} ends early`);
+      }
+      offset += chunk.length;
+      yield chunk;
+    }
+  }
+
+  /** @throws NodeError */
+  async call(
+    node: Node,
+    command: readonly CommandArgument[],
+    timeoutMs: number = TIMEOUT_MS,
+  ): Promise<Reply> {
+    const reply = await this.#send(node, command, timeoutMs);
+    if (reply instanceof NoReply) throw new NodeError(`${node.name}: ${reply.reason}`);
+    if (reply instanceof ReplyError) {
+      throw new NodeError(`${node.name}: ${withLoginAdvice(reply.message)}`);
+    }
+    return reply as Reply;
+  }
+
+  #send(
+    { address }: Node,
+    command: readonly CommandArgument[],
+    timeoutMs: number,
+  ): Promise<ClusterReply> {
+    function* task(): ClusterTask<ClusterReply> {
+      return (yield { kind: 'call', calls: [{ address, command, timeoutMs }] }).replies[0];
+    }
+    return this.#connections.run(task());
+  }
+}
+
+function fileOf(node: Node, reply: unknown): SavedFile {
+  const fields = fieldsOf(reply);
+  const number = (name: string) => (fields.get(name) == null ? null : Number(fields.get(name)));
+  return {
+    node,
+    name: textOf(fields.get('name')),
+    kind: textOf(fields.get('kind')),
+    count: number('count'),
+    bytes: number('bytes') ?? 0,
+    timeMs: number('time-ms') ?? 0,
+    forkOffset: number('fork-offset'),
+  };
+}
