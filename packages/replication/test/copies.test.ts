@@ -51,6 +51,7 @@ describe('the comparison', () => {
     ['two empty copies', 'A14 w-1', 'B0 w-1', 'same', undefined, 0],
     ['an empty copy', 'A70 w70', 'C0 w-1', 'ahead', undefined, 1],
     ['another shard and an empty copy', 'X70 w70', 'C0 w-1', 'ahead', undefined, null],
+    ['another shard that began with the same file', 'R5 X70 w70', 'R5 A9 w5', 'ahead', 5, null],
     ['another shard', 'X70 w70', 'A10 w10', 'diverged', undefined, null],
     ['a repaired file', 'U0 C0 w0', 'A70 w70', 'diverged', undefined, -1],
     ['a file of Redis that was continued', 'R50 w50', 'R50 A70 w70', 'behind', 50, -1],

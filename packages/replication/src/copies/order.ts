@@ -35,9 +35,11 @@ export function orderCopies(
 ): number | null {
   const { relation, fork } = compareCopies(copy, other);
   if (relation === 'same') return 0;
-  // The data of another shard are ahead of an empty copy, too.
-  if (relation === 'ahead') return fork !== null || isOfShard(copy.id, shardId) ? 1 : null;
-  if (relation === 'behind') return fork !== null || isOfShard(other.id, shardId) ? -1 : null;
+  if (relation !== 'diverged') {
+    // The data of another shard can be ahead too: of an empty copy, or of a file with which both shards have begun.
+    const [ahead, sign] = relation === 'ahead' ? [copy, 1] : [other, -1];
+    return isOfShard(ahead.id, shardId) || historyOfLastWrite(ahead) === fork?.id ? sign : null;
+  }
   const sign = Math.sign(epochOf(copy, shardId) - epochOf(other, shardId));
   return sign || (fork === null ? null : 0);
 }

@@ -67,6 +67,8 @@ export class CopyGuard implements ClusterFeature {
   #awaits: 'all' | 'working' | 'none' = 'none';
   /** The primary that this node has followed last. */
   #followed: NodeIndex = NO_NODE;
+  /** The shard whose stream this node had last. */
+  #linkedShardId = '';
   #isPromoted = false;
   /** What nodes.conf says about a stop in good order. */
   #stopped: string | undefined;
@@ -127,7 +129,8 @@ export class CopyGuard implements ClusterFeature {
     this.#positions.tick();
     this.#watchData();
     const { cluster, server } = this.#parts;
-    const { role, machine } = server.replication;
+    const { role, machine, isLinkUp } = server.replication;
+    if (isLinkUp) this.#linkedShardId = this.#shardId;
     if (role === 'primary' && !cluster.core.withholdsData && !machine.isPaused)
       this.#step('serving');
   }
@@ -140,10 +143,13 @@ export class CopyGuard implements ClusterFeature {
     const { topology } = this.#parts.cluster;
     const { isLinkUp, historyId, rescue, machine } = this.#parts.server.replication;
     const former = topology.find(machine.primaryAddress?.nodeId ?? '');
-    const leaves = isLinkUp && former !== NO_NODE && former !== effect.node;
-    if (leaves && !topology.isPfail(former) && !topology.isFail(former)) {
-      rescue.isLeavingShard = !isOfShard(historyId, topology.shardIdOf(effect.node));
-    }
+    const isWorking =
+      isLinkUp && former !== NO_NODE && !topology.isPfail(former) && !topology.isFail(former);
+    const shardId = topology.shardIdOf(effect.node);
+    const staysInShard =
+      isOfShard(historyId, shardId) || (shardId !== '' && shardId === this.#linkedShardId);
+    if (former !== effect.node)
+      rescue.isLeavingShard = (isWorking || rescue.isLeavingShard) && !staysInShard;
     this.#followed = effect.node;
   }
 
@@ -322,6 +328,7 @@ export class CopyGuard implements ClusterFeature {
     if (!cluster.core.withholdsData) {
       this.#awaits = 'none';
       cluster.compareCopies({});
+      this.#positions.tick();
     }
     // The next command of this turn must not write.
     cluster.settle();

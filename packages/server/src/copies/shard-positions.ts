@@ -37,6 +37,7 @@ export class ShardPositions {
     const position = parsePosition(latin1(payload));
     if (position === null) this.#sent.delete(member);
     else this.#sent.set(member, { position, atMs: this.#time.monotonicMs() });
+    this.tick();
   }
 
   tick(): void {
@@ -48,7 +49,10 @@ export class ShardPositions {
     const mayElect =
       primary === NO_NODE
         ? core.withholdsData
-        : !this.#replication.isLinkUp || topology.isPfail(primary) || topology.isFail(primary);
+        : !this.#replication.isLinkUp ||
+          this.#of(primary) !== undefined ||
+          topology.isPfail(primary) ||
+          topology.isFail(primary);
     const ownId = topology.idOf(self);
     if (!mayElect || this.#cluster.isLoading) {
       if (this.#sent.delete(ownId)) this.#send('');
@@ -79,11 +83,14 @@ export class ShardPositions {
     const own = this.#of(topology.self) ?? this.#replication.position.current;
     // A primary steps down for writes that it lacks, so the replicas that have only followed it go last.
     const left = topology.hasStatus(primary, StatusBit.steppedDown) ? this.#of(primary) : undefined;
-    const hasMore = (copy?: CopyPosition): boolean =>
-      !!copy && !!left && hasWritesBeyond(copy, left);
-    if (hasMore(own) !== hasMore(other)) return hasMore(own) ? -1 : 1;
+    // The data of a replica that reports no offset may be those of another shard.
+    const hasMore = (copy: CopyPosition | undefined, offset: number): boolean =>
+      !!copy && !!left && offset > 0 && hasWritesBeyond(copy, left);
+    const isWanted = (one: NodeIndex): boolean => hasMore(this.#of(one), topology.offsetOf(one));
+    if (hasMore(own, this.#cluster.replicationOffset) !== isWanted(node))
+      return isWanted(node) ? 1 : -1;
     if (node !== primary) return orderCopies(other, own, topology.shardIdOf(primary));
-    return topology.replicasOf(primary).some((one) => hasMore(this.#of(one))) ? 1 : null;
+    return topology.replicasOf(primary).some(isWanted) ? 1 : null;
   }
 
   #of(node: NodeIndex): CopyPosition | undefined {

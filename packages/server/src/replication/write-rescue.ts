@@ -23,7 +23,7 @@ export class WriteRescue {
   }
 
   readonly save: WriteSaver = (writes) => {
-    if (writes.forkOffset === null && (this.isLeavingShard || this.#parts.isEmpty()))
+    if (this.isLeavingShard || (writes.forkOffset === null && this.#parts.isEmpty()))
       return 'saved';
     const key = `${writes.historyId}/${writes.offset}/${writes.forkOffset}`;
     const { outcome } = this.#attempt?.key === key ? this.#attempt : this.#begin(key, writes);

@@ -293,6 +293,7 @@ describe('keepalives do not count', () => {
     shard.start(1);
     shard.ask(1, 'CLUSTER FAILOVER TAKEOVER');
     shard.start(0, 2);
+    shard.advance(3000);
     expect(shard.whole()).toEqual(ALL);
     expect(shard.ask(1, 'INFO stats')).toContain('sync_full:2');
     expect(shard.setAside(0)).toEqual([]);
