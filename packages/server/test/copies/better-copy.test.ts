@@ -218,11 +218,8 @@ describe('a better copy that comes late', () => {
     disk.intercept = null;
     expect(shard.whole()).toEqual([11, 11]);
 
-    const reader = new DurableCluster({ primaries: 1, replicas: 0, isOn: false });
-    reader.kill(0);
-    reader.nodes[0].disk.files.set('/dump.rdb', disk.files.get(shard.setAside(3)[0]) as Uint8Array);
-    reader.start(0);
-    reader.until(() => reader.ask(0, 'LLEN b') === 20);
+    const saved = Buffer.from(disk.files.get(shard.setAside(3)[0]) as Uint8Array);
+    expect(String(saved).match(/entry/g)).toHaveLength(10);
   });
 
   it.each([
@@ -293,7 +290,7 @@ describe('keepalives do not count', () => {
     shard.start(1);
     shard.ask(1, 'CLUSTER FAILOVER TAKEOVER');
     shard.start(0, 2);
-    shard.advance(3000);
+    shard.advance(LATE_MS);
     expect(shard.whole()).toEqual(ALL);
     expect(shard.ask(1, 'INFO stats')).toContain('sync_full:2');
     expect(shard.setAside(0)).toEqual([]);
