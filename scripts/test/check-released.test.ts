@@ -18,7 +18,7 @@ import { findingsOf } from '../check/released/released.ts';
 import { parseSource } from '../check/source.ts';
 import { buildVersion } from '../check/versions.ts';
 import type { Package } from '../check/workspace.ts';
-import { useFolder } from '../testing/lifetimes.ts';
+import { testFolder, useFolder } from '../testing/lifetimes.ts';
 
 const directory = useFolder();
 

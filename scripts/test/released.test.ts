@@ -7,7 +7,7 @@ import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { arg, defineCommand, defineExtension } from '@slotmesh/extension';
+import { arg, defineCommand, defineExtension, type ValueType } from '@slotmesh/extension';
 import { joinCluster } from '@slotmesh/member';
 import { Config, loadConfigText, Node } from '@slotmesh/node';
 import {
@@ -18,7 +18,7 @@ import {
 } from '@slotmesh/nodes-conf';
 import { RedisProxy } from '@slotmesh/proxy';
 import { Redis } from 'ioredis';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { open } from '../../apps/slotmesh/src/index.ts';
 import { linkPackages, toolsOf, writeExamples } from '../check/examples.ts';
 import { readManifests } from '../check/released/entries.ts';
@@ -55,6 +55,43 @@ async function startWithFiles(release: string): Promise<Redis> {
   const node = await Node.start({ config, writeLog: () => undefined });
   onTestFinished(() => node.kill());
   return clientOf(node.port);
+}
+
+async function startNode(directory: string, port: number, more = ''): Promise<Redis> {
+  const config = new Config();
+  const common = `bind 127.0.0.1\nport ${port}\ndir '${directory}'\ncluster-enabled yes`;
+  loadConfigText(config, `${common}\n${more}`);
+  const node = await Node.start({ config, writeLog: () => undefined });
+  onTestFinished(() => node.kill());
+  return clientOf(port);
+}
+
+/** Copies the folders of a stored cluster, and moves its nodes to free ports. They had the ports from `firstPort` on. */
+async function copyNodes(release: string, name: string, firstPort: number) {
+  const ports = await Promise.all(readdirSync(fileOf(release, name)).map(() => freeClusterPort()));
+  return ports.map((port, index) => {
+    const directory = testFolder();
+    cpSync(fileOf(release, `${name}/${index}`), directory, { recursive: true });
+    const table = textOf(release, `${name}/${index}/nodes.conf`).replace(
+      /:(\d+)@\d+/g,
+      (_, old) => `:${ports[old - firstPort]}@${ports[old - firstPort] + BUS_PORT_OFFSET}`,
+    );
+    writeFileSync(join(directory, 'nodes.conf'), table);
+    return { directory, port };
+  });
+}
+
+/** Opens the release's folder of `open()`, with an extension that reads its values. */
+async function openWithBuckets(release: string, bucket: ValueType) {
+  const tokens = defineCommand({
+    name: 'limit.tokens',
+    args: { key: arg.key() },
+    run: ({ key }) => key.read(bucket)?.getFloat64(0) ?? null,
+  });
+  const extensions = [defineExtension({ name: 'limiter', commands: [tokens], types: [bucket] })];
+  const directory = testFolder();
+  cpSync(fileOf(release, 'opened'), directory, { recursive: true });
+  return forTest(await open(directory, { extensions, port: false }));
 }
 
 describe.each(RELEASES)('release %s', (release) => {
@@ -165,28 +202,12 @@ describe('the formats that began with 139cf5d6', () => {
   /** Of the first node in the files. */
   const PORT = 22200;
 
-  async function startNode(directory: string, port: number, more = ''): Promise<Redis> {
-    const config = new Config();
-    const common = `bind 127.0.0.1\nport ${port}\ndir '${directory}'\ncluster-enabled yes`;
-    loadConfigText(config, `${common}\n${more}`);
-    const node = await Node.start({ config, writeLog: () => undefined });
-    onTestFinished(() => node.kill());
-    return clientOf(port);
-  }
-
   /** A primary and two replicas with durable writes, after kill -9. They move to free ports. */
   async function startShard(): Promise<Redis[]> {
-    const ports = [await freeClusterPort(), await freeClusterPort(), await freeClusterPort()];
+    const nodes = await copyNodes(RELEASE, 'durable-shard', PORT);
     const secret = join(testFolder(), 'secret');
     writeFileSync(secret, '0123456789abcdef'.repeat(4));
-    const start = (port: number, index: number) => {
-      const directory = testFolder();
-      cpSync(fileOf(RELEASE, `durable-shard/${index}`), directory, { recursive: true });
-      const table = textOf(RELEASE, `durable-shard/${index}/nodes.conf`).replace(
-        /:(\d+)@\d+/g,
-        (_, old) => `:${ports[old - PORT]}@${ports[old - PORT] + BUS_PORT_OFFSET}`,
-      );
-      writeFileSync(join(directory, 'nodes.conf'), table);
+    const start = ({ directory, port }: (typeof nodes)[0]) => {
       const directives = [
         ...['appendonly yes', 'appendfsync always', `aclfile '${join(directory, 'users.acl')}'`],
         ...[`slotmesh-secret-file '${secret}'`, 'cluster-sync-users yes'],
@@ -194,7 +215,7 @@ describe('the formats that began with 139cf5d6', () => {
       ];
       return startNode(directory, port, directives.join('\n'));
     };
-    return Promise.all(ports.map(start));
+    return Promise.all(nodes.map(start));
   }
 
   async function expectData(client: Redis): Promise<void> {
@@ -261,16 +282,7 @@ describe('the formats that began with f5cd44a6', () => {
   });
 
   it('opens the folder of open(), with values of an extension in the base and in the log', async () => {
-    const bucket = { name: 'ratelimit' };
-    const tokens = defineCommand({
-      name: 'limit.tokens',
-      args: { key: arg.key() },
-      run: ({ key }) => key.read(bucket)?.getFloat64(0) ?? null,
-    });
-    const extensions = [defineExtension({ name: 'limiter', commands: [tokens], types: [bucket] })];
-    const directory = testFolder();
-    cpSync(fileOf(RELEASE, 'opened'), directory, { recursive: true });
-    const db = forTest(await open(directory, { extensions, port: false }));
+    const db = await openWithBuckets(RELEASE, { name: 'ratelimit' });
     for (const part of ['base', 'log']) {
       expect(await db.call('GET', `text:${part}`)).toBe('hello');
       expect(await db.call('JSON.GET', `document:${part}`)).toBe('{"n":3}');
@@ -286,5 +298,70 @@ describe('the formats that began with f5cd44a6', () => {
     await member.ready();
     expect(member.members.map(({ id }) => id)).toEqual([JSON.parse(text).state.id]);
     expect(member.owns('room:42')).toBe(true);
+  });
+});
+
+describe('the formats that began with 0.5.0', () => {
+  const RELEASE = '0.5.0';
+  const PATIENTLY = { timeout: 90_000 };
+
+  /** The client of the node that serves the key. */
+  function servingOf(clients: Redis[], key: string): Promise<Redis> {
+    for (const one of clients) one.on('error', () => undefined).options.retryStrategy = () => 100;
+    const find = () => Promise.any(clients.map((one) => one.get(key).then(() => one)));
+    return vi.waitFor(find, PATIENTLY);
+  }
+
+  it('opens a single shard, with the id and the shape of its cluster', async () => {
+    const nodes = await copyNodes(RELEASE, 'single-shard', 21100);
+    const list = nodes.map(({ port }) => `127.0.0.1:${port}`).join();
+    const directives = `appendonly yes\nappendfsync always\nslotmesh-join ${list}`;
+    const started = nodes.map(({ directory, port }) => startNode(directory, port, directives));
+    const primary = await servingOf(await Promise.all(started), 'a');
+    expect(await primary.mget('a', 'b')).toEqual(['1', '2']);
+    await primary.select(3);
+    expect(await primary.get('text')).toBe('other');
+    const info = await primary.info('slotmesh');
+    expect(info).toContain('cluster_id:dfd8278ba832c6819893a8dbd728a8a654f3ac03');
+    expect(info).toMatch(/durable_mode:on.*wanted_shards:1\s+wanted_replicas:2/s);
+  });
+
+  it('opens a shard that remembers a start and a stop, and keeps the copy that it set aside', async () => {
+    expect(textOf(RELEASE, 'set-aside/0/nodes.conf')).toMatch(/slotmesh-stopped.*slotmesh-starts/);
+    const nodes = await copyNodes(RELEASE, 'set-aside', 21200);
+    const clients = await Promise.all(nodes.map((one) => startNode(one.directory, one.port)));
+    const primary = await servingOf(clients, 'later');
+    expect([await primary.get('later'), await primary.get('lost')]).toEqual(['3', null]);
+    await expect.poll(() => primary.info('replication'), PATIENTLY).toContain('state=online');
+    const names = nodes.flatMap(({ directory }) => readdirSync(directory));
+    expect(names.filter((name) => name.startsWith('dump.rdb.'))).toEqual([
+      'dump.rdb.set-aside-98-177a3df7',
+    ]);
+  });
+
+  it.each(['yes', 'no'])('finishes an import, with appendonly %s', async (mode) => {
+    const [{ directory, port }] = await copyNodes(RELEASE, 'import', 21300);
+    const client = await startNode(directory, port, `appendonly ${mode}`);
+    await expect.poll(() => client.get('copied').catch(String), PATIENTLY).toContain('importing');
+    const [, record] = /import_record:(.*)/.exec(await client.info('slotmesh'))!;
+    const { id, parts } = JSON.parse(record);
+    const finish = () => client.call('CLUSTER', 'IMPORT', 'FINISH', id, parts[0].position.offset);
+    await vi.waitFor(finish, PATIENTLY);
+    expect([await client.get('copied'), await client.get('followed')]).toEqual(['1', '2']);
+  });
+
+  it('upgrades values that have a version, in the base and in the log', async () => {
+    const bucket: ValueType = {
+      name: 'ratelimit',
+      version: 3,
+      upgrade(old, value, oldVersion) {
+        value.resize(8);
+        value.setFloat64(0, 100 * oldVersion + old.getFloat64(0));
+      },
+    };
+    const db = await openWithBuckets(RELEASE, bucket);
+    for (const part of ['base', 'log']) {
+      expect(Number(await db.call('LIMIT.TOKENS', `bucket:${part}`))).toBe(206);
+    }
   });
 });
