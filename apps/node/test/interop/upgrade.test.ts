@@ -1,6 +1,7 @@
-// A cluster of the last release is upgraded node by node, as the runbook says, while a client writes to every shard.
+// A cluster of a release is upgraded node by node, as the runbook says, while a client writes to every shard.
 
 import { execFile } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -20,7 +21,10 @@ import {
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
 
-const RELEASE = 'f5cd44a6';
+const RELEASES = [
+  { version: '0.4.0', commit: 'f5cd44a6', hasImport: false },
+  { version: '0.5.0', commit: '740c0d1c', hasImport: true },
+];
 const TOOL = fileURLToPath(new URL('../../../cluster/bin/slotmesh-cluster', import.meta.url));
 const PATIENTLY = { timeoutMs: 120_000 };
 const DIRECTIVES = ['--cluster-node-timeout', '10000', '--cluster-allow-replica-migration', 'no'];
@@ -93,115 +97,131 @@ const untilRewritten = (server: ServerProcess) =>
 const isPrimary = async (server: ServerProcess) =>
   /role:master/.test(await server.text('INFO', 'replication'));
 
-describeIfInstalled(
-  `the commit ${RELEASE}`,
-  hasRelease(RELEASE),
-  `a cluster of ${RELEASE}`,
-  () => {
-    const folder = useFolder();
-    const fleet = new Fleet();
-    const appenders: Appender[] = [];
-    let released = '';
-    beforeAll(async () => {
-      released = await buildReleasedServer(RELEASE, folder);
-    });
-    afterEach(async () => {
-      const stopped = appenders.splice(0).map((one) => one.stop());
-      await Promise.all([fleet.dispose(), ...stopped]);
-    });
+function testRelease({ commit, hasImport }: (typeof RELEASES)[number]): void {
+  const folder = useFolder();
+  const fleet = new Fleet();
+  const appenders: Appender[] = [];
+  let released = '';
+  beforeAll(async () => {
+    released = await buildReleasedServer(commit, folder);
+  });
+  afterEach(async () => {
+    const stopped = appenders.splice(0).map((one) => one.stop());
+    await Promise.all([fleet.dispose(), ...stopped]);
+  });
 
-    it.each([
-      { name: 'without durable writes', shards: 3, nodes: 6, isDurable: false },
-      { name: 'with durable writes', shards: 3, nodes: 6, isDurable: true },
-      { name: 'of one durable shard', shards: 1, nodes: 3, isDurable: true },
-    ])(
-      '$name is upgraded under writes, and loses none',
-      async ({ shards, nodes, isDurable }) => {
-        const kinds = Array.from({ length: nodes }, () => ({ ...slotmeshNode, args: [released] }));
-        const servers = await fleet.start(kinds, [...DIRECTIVES, '--appendonly', 'yes']);
-        await formCluster(servers.slice(0, shards));
-        await joinAll(servers);
-        await Promise.all(
-          servers.slice(shards).map((one, i) => follow(one, servers[i % shards], servers)),
-        );
-        const settle = async (at: ServerProcess): Promise<void> => {
-          await eventually(
-            'check passes',
-            () => tool('check', at.address, '--ignore-hosts'),
-            PATIENTLY,
-          );
-          for (const appender of appenders) await appender.writesMore();
-        };
-        if (isDurable) await tool('durable', servers[0].address, 'on', '--yes');
-        for (let i = 0; i < shards; i++) appenders.push(new Appender(servers, i * 6000));
-        await settle(servers[0]);
-
-        for (const [i, server] of servers.entries()) {
-          await tool('failover', server.address, '--from', server.address, '--yes');
-          await server.kill('SIGTERM');
-          kinds[i].args = [...slotmeshNode.args];
-          await server.start();
-          await settle(server);
-          // A primary of the release crashes while the keepers are mixed.
-          if (!isDurable || i !== 0) continue;
-          const roles = await Promise.all(servers.map(isPrimary));
-          const victim = servers[roles.lastIndexOf(true)];
-          await victim.kill();
-          for (const appender of appenders) await appender.writesMore();
-          await victim.start();
-          await settle(victim);
-        }
-
-        for (const appender of appenders) {
-          await appender.stop();
-          const { key, acknowledged } = appender;
-          const read = () => Promise.any(servers.map((one) => one.call('LRANGE', key, 0, -1)));
-          const stored = (await eventually('the list is read', read, PATIENTLY)) as string[];
-          const promised = new Set(acknowledged);
-          expect(stored.filter((value) => promised.has(value))).toEqual(acknowledged);
-        }
-      },
-      600_000,
-    );
-
-    it.each([
-      { name: 'an RDB file', directives: [], save: 'SAVE' },
-      { name: 'an append-only file', directives: APPENDS, save: null },
-      { name: 'a rewritten file', directives: APPENDS, save: 'BGREWRITEAOF' },
-      { name: 'a file of commands', directives: [...APPENDS, ...PLAIN], save: 'BGREWRITEAOF' },
-    ])('refuses $name until an import has finished', async ({ directives, save }) => {
-      const kind = { ...slotmeshNode };
-      const [node] = await fleet.start([kind], directives);
-      const restartAs = async (args: readonly string[]): Promise<void> => {
-        await node.kill('SIGTERM');
-        kind.args = args;
-        await node.start();
-      };
-      await formCluster([node]);
-      await importKey(node);
-      if (save !== null) await node.call(save);
-      await untilRewritten(node);
-      await expect(restartAs([released])).rejects.toThrow(/module importing|'IMPORT'/);
-      await restartAs(slotmeshNode.args);
-      await eventually('the import ends', () => node.call('CLUSTER', 'IMPORT', 'FINISH', 'i', 0));
-      if (save === 'SAVE') await node.call(save);
-      else await node.logged('AOF rewrite finished successfully');
-      await restartAs([released]);
-      expect(await eventually('the node serves', () => node.call('GET', 'key'))).toBe('value');
-    });
-
-    it('is no replica until an import has finished', async () => {
-      const servers = await fleet.start([slotmeshNode, { ...slotmeshNode, args: [released] }]);
-      const [primary, replica] = servers;
-      await formCluster([primary]);
+  it.each([
+    { name: 'without durable writes', shards: 3, nodes: 6, isDurable: false },
+    { name: 'with durable writes', shards: 3, nodes: 6, isDurable: true },
+    { name: 'of one durable shard', shards: 1, nodes: 3, isDurable: true },
+  ])(
+    '$name is upgraded under writes, and loses none',
+    async ({ shards, nodes, isDurable }) => {
+      const kinds = Array.from({ length: nodes }, () => ({ ...slotmeshNode, args: [released] }));
+      const servers = await fleet.start(kinds, [...DIRECTIVES, '--appendonly', 'yes']);
+      await formCluster(servers.slice(0, shards));
       await joinAll(servers);
-      await importKey(primary);
-      await replica.call('CLUSTER', 'REPLICATE', await primary.text('CLUSTER', 'MYID'));
-      await replica.logged('module importing');
-      expect(await replica.call('DBSIZE')).toBe(0);
-      await primary.call('CLUSTER', 'IMPORT', 'FINISH', 'i', 0);
-      await until('the replica has the key', async () => (await replica.call('DBSIZE')) === 1);
-    });
-  },
-  'by a clone with the whole history',
-);
+      await Promise.all(
+        servers.slice(shards).map((one, i) => follow(one, servers[i % shards], servers)),
+      );
+      const settle = async (at: ServerProcess): Promise<void> => {
+        await eventually(
+          'check passes',
+          () => tool('check', at.address, '--ignore-hosts'),
+          PATIENTLY,
+        );
+        for (const appender of appenders) await appender.writesMore();
+      };
+      if (isDurable) await tool('durable', servers[0].address, 'on', '--yes');
+      for (let i = 0; i < shards; i++) appenders.push(new Appender(servers, i * 6000));
+      await settle(servers[0]);
+
+      const givenUp = () =>
+        servers
+          .flatMap(({ directory }) => readdirSync(directory.path))
+          .filter((name) => name.includes('set-aside'));
+      // Only the crash may leave a write that no client has had confirmed.
+      let ofCrash: string[] = [];
+      for (const [i, server] of servers.entries()) {
+        await tool('failover', server.address, '--from', server.address, '--yes');
+        await server.kill('SIGTERM');
+        kinds[i].args = [...slotmeshNode.args];
+        await server.start();
+        await settle(server);
+        // A primary of the release crashes while the keepers are mixed.
+        if (!isDurable || i !== 0) continue;
+        expect(givenUp()).toEqual([]);
+        const roles = await Promise.all(servers.map(isPrimary));
+        const victim = servers[roles.lastIndexOf(true)];
+        await victim.kill();
+        for (const appender of appenders) await appender.writesMore();
+        await victim.start();
+        await settle(victim);
+        ofCrash = givenUp();
+      }
+
+      for (const appender of appenders) {
+        await appender.stop();
+        const { key, acknowledged } = appender;
+        const read = () => Promise.any(servers.map((one) => one.call('LRANGE', key, 0, -1)));
+        const stored = (await eventually('the list is read', read, PATIENTLY)) as string[];
+        const promised = new Set(acknowledged);
+        expect(stored.filter((value) => promised.has(value))).toEqual(acknowledged);
+      }
+      expect(givenUp()).toEqual(ofCrash);
+    },
+    600_000,
+  );
+
+  if (hasImport) return;
+
+  it.each([
+    { name: 'an RDB file', directives: [], save: 'SAVE' },
+    { name: 'an append-only file', directives: APPENDS, save: null },
+    { name: 'a rewritten file', directives: APPENDS, save: 'BGREWRITEAOF' },
+    { name: 'a file of commands', directives: [...APPENDS, ...PLAIN], save: 'BGREWRITEAOF' },
+  ])('refuses $name until an import has finished', async ({ directives, save }) => {
+    const kind = { ...slotmeshNode };
+    const [node] = await fleet.start([kind], directives);
+    const restartAs = async (args: readonly string[]): Promise<void> => {
+      await node.kill('SIGTERM');
+      kind.args = args;
+      await node.start();
+    };
+    await formCluster([node]);
+    await importKey(node);
+    if (save !== null) await node.call(save);
+    await untilRewritten(node);
+    await expect(restartAs([released])).rejects.toThrow(/module importing|'IMPORT'/);
+    await restartAs(slotmeshNode.args);
+    await eventually('the import ends', () => node.call('CLUSTER', 'IMPORT', 'FINISH', 'i', 0));
+    if (save === 'SAVE') await node.call(save);
+    else await node.logged('AOF rewrite finished successfully');
+    await restartAs([released]);
+    expect(await eventually('the node serves', () => node.call('GET', 'key'))).toBe('value');
+  });
+
+  it('is no replica until an import has finished', async () => {
+    const servers = await fleet.start([slotmeshNode, { ...slotmeshNode, args: [released] }]);
+    const [primary, replica] = servers;
+    await formCluster([primary]);
+    await joinAll(servers);
+    await importKey(primary);
+    await replica.call('CLUSTER', 'REPLICATE', await primary.text('CLUSTER', 'MYID'));
+    await replica.logged('module importing');
+    expect(await replica.call('DBSIZE')).toBe(0);
+    await primary.call('CLUSTER', 'IMPORT', 'FINISH', 'i', 0);
+    await until('the replica has the key', async () => (await replica.call('DBSIZE')) === 1);
+  });
+}
+
+for (const release of RELEASES) {
+  const { commit, version } = release;
+  describeIfInstalled(
+    `the commit ${commit}`,
+    hasRelease(commit),
+    `a cluster of ${version}`,
+    () => testRelease(release),
+    'by a clone with the whole history',
+  );
+}
