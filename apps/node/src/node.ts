@@ -186,14 +186,14 @@ export class Node {
     await start();
   }
 
-  /** A crash during CONFIG REWRITE leaves a temporary file, which may contain passwords. */
+  /** A crash during CONFIG REWRITE or ACL SAVE leaves a temporary file, which may contain passwords. */
   #removeUnfinishedRewrites(): void {
-    const { configFile = '' } = this.#options;
-    if (configFile === '') return;
-    try {
-      this.#host.files.removeLeftovers(configFile);
-    } catch {
-      // The server often has no permission to list or change the configuration's folder.
+    for (const path of [this.#options.configFile, this.#path('aclfile')]) {
+      try {
+        if (path) this.#host.files.removeLeftovers(path);
+      } catch {
+        // The server often has no permission to list or change the configuration's folder.
+      }
     }
   }
 

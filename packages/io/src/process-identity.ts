@@ -3,7 +3,11 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { uptime } from 'node:os';
 import { errorCode } from './errors.ts';
+
+/** Linux reports times to programs in hundredths of a second. */
+const TICK_MS = 10;
 
 function readOrNull(path: string): string | null {
   try {
@@ -44,6 +48,15 @@ export function processIdentity(pid: number): string | null {
   const ps = spawnSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'latin1' });
   const started = ps.status === 0 ? ps.stdout.trim() : '';
   return started === '' ? 'alive' : started.replaceAll(/\s+/g, '-');
+}
+
+/** Whether a process has this number, and had it already at that time of the wall clock. Only Linux reports the start. */
+export function hasRunSince(pid: number, timeMs: number): boolean {
+  if (!existsSync(`/proc/${pid}/stat`)) return isAlive(pid);
+  const identity = linuxIdentity(pid);
+  if (identity === null) return false;
+  const bootMs = Date.now() - 1000 * uptime();
+  return bootMs + TICK_MS * Number(identity.split(':')[1]) <= timeMs;
 }
 
 /** Whether the process with this number is the one that had this identity. It must be in our pid namespace, or in one inside it. */

@@ -2,9 +2,10 @@
 // what a crash has left, and leave alone what another process is working on.
 
 import { createHash, randomInt } from 'node:crypto';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { FileError } from './errors.ts';
+import { hasRunSince } from './process-identity.ts';
 
 const OWNER = /^\.tmp-(\d+)-\d+$/;
 /** A process in a container has the same id after each start. It must not meet the names that its predecessor has left. */
@@ -38,7 +39,7 @@ export function removeLeftovers(path: string): string[] {
   try {
     const leftovers = readdirSync(directory).filter((entry) => {
       const owner = entry.startsWith(name) ? OWNER.exec(entry.slice(name.length)) : null;
-      return owner !== null && !isAnotherProcess(Number(owner[1]));
+      return owner !== null && !isInUse(join(directory, entry), Number(owner[1]));
     });
     for (const entry of leftovers) rmSync(join(directory, entry), { force: true });
     return leftovers;
@@ -47,12 +48,8 @@ export function removeLeftovers(path: string): string[] {
   }
 }
 
-function isAnotherProcess(id: number): boolean {
-  if (id === process.pid) return false;
-  try {
-    process.kill(id, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
+/** After a reboot or in a new container, a later process or one of our threads may have the id of the file's writer. */
+function isInUse(path: string, writer: number): boolean {
+  if (writer === process.pid) return false;
+  return hasRunSince(writer, statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now());
 }

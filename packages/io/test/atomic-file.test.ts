@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { testFolder } from '../../../scripts/testing/lifetimes.ts';
@@ -220,6 +220,15 @@ describe('removeLeftovers', () => {
     for (const name of [...leftovers, ...others]) writeFileSync(join(dir, name), name);
     expect(removeLeftovers(path).sort()).toEqual(leftovers);
     expect(readdirSync(dir).sort()).toEqual(others);
+  });
+
+  it.runIf(process.platform === 'linux')('removes a file whose process id was reused', () => {
+    const ids = [process.ppid, ...readdirSync('/proc/self/task')];
+    for (const id of ids) {
+      writeFileSync(`${path}.tmp-${id}-0`, '');
+      utimesSync(`${path}.tmp-${id}-0`, 1, 1);
+    }
+    expect(removeLeftovers(path)).toHaveLength(ids.length);
   });
 
   it('says where it cannot look', () => {

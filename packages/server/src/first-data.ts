@@ -5,6 +5,7 @@ import { CopyGuard } from './copies/copy-guard.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { LoadedData } from './persistence/persistence.ts';
 import type { Host, Log } from './runtime/host.ts';
+import { removeLeftovers } from './runtime/leftovers.ts';
 import type { StartError } from './runtime/start-error.ts';
 import type { ServerParts, Started } from './server-parts.ts';
 
@@ -29,6 +30,7 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
   const isReplica = topology === undefined ? primary !== null : topology.isReplica(topology.self);
   const begin = (error: StartError | null, inFiles: LoadedData | null): void => {
     if (error === null && server.state === 'starting') {
+      removeUnfinishedFiles(parts);
       parts.loaded?.();
       const copies = cluster?.features.all.find((one) => one instanceof CopyGuard);
       const loaded = copies?.withStopOffset(inFiles) ?? inFiles;
@@ -65,6 +67,16 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
  */
 function hasData({ keyspace }: ServerParts, loaded: LoadedData | null): boolean {
   return (loaded?.history?.offset ?? 0) > 0 || keyspace.databases.some(({ size }) => size > 0);
+}
+
+/** Runs when the server has its locks, so a second start in the same folder takes no file from the first. */
+function removeUnfinishedFiles({ server, host, log }: FirstDataParts): void {
+  const { config } = server;
+  const name = config.text('dbfilename');
+  if (name !== '') removeLeftovers(host.files, log, config.text('dir'), name);
+  // An append-only file that is on has cleaned its folder, and may be writing there.
+  if (config.isOn('appendonly')) return;
+  removeLeftovers(host.files, log, server.path('appenddirname'), config.text('appendfilename'));
 }
 
 function warnOfUnusedFiles({ server, host, log }: FirstDataParts): void {

@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from '@slotmesh/io';
+import { removeLeftovers } from '@slotmesh/io/internal';
 import type { Config } from '@slotmesh/server';
 
 const MARKER = 'slotmesh-embedded.txt';
@@ -13,7 +14,9 @@ const TEXT =
 /** Throws a `FileError`. */
 export function markEmbeddedFolder(folder: string): void {
   const path = join(folder, MARKER);
-  if (!existsSync(path)) replaceFileSync(path, Buffer.from(TEXT));
+  if (existsSync(path)) return;
+  removeLeftovers(path);
+  replaceFileSync(path, Buffer.from(TEXT));
 }
 
 /** Turns `appendonly` on in a marked folder, unless the user has set it. */

@@ -64,7 +64,7 @@ export class DataDirectory {
       mkdirSync(path, { recursive: true });
       accessSync(path, constants.W_OK | constants.X_OK);
       const directory = new DataDirectory(path, FileLock.acquire(join(path, FILE)));
-      removeLeftovers(join(path, FILE));
+      for (const name of [FILE, SECRET_FILE]) removeLeftovers(join(path, name));
       directory.#finishReset();
       return directory;
     } catch (error) {

@@ -165,9 +165,8 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     const { files } = this.#parts.host;
     const path = this.#pathOf(kind);
     try {
-      const bytes = files.read(path);
-      if (bytes !== null) files.removeLeftovers(path);
-      return bytes;
+      files.removeLeftovers(path);
+      return files.read(path);
     } catch (error) {
       throw new StartError(`Can't read ${path}: ${fileFailureText(error)}`);
     }

@@ -15,7 +15,7 @@ import type { Database, Keyspace } from '@slotmesh/keyspace';
 import type { SavedHistory, SnapshotContent } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
 import type { Clocks } from '../runtime/clocks.ts';
-import { errorText, fileFailureText } from '../runtime/error-text.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
 import type { Host, Log } from '../runtime/host.ts';
 import { StartError } from '../runtime/start-error.ts';
 
@@ -219,7 +219,6 @@ export class Persistence implements PersistencePort {
       done(null, { history: historyOf(loader.aux) });
     };
     try {
-      this.#removeLeftovers(path);
       const file = host.files.open(path);
       if (file === null) {
         done(null, null);
@@ -258,17 +257,6 @@ export class Persistence implements PersistencePort {
     } catch (error) {
       loader.abort();
       return error;
-    }
-  }
-
-  #removeLeftovers(path: string): void {
-    const { host, log } = this.#parts;
-    try {
-      for (const name of host.files.removeLeftovers(path)) {
-        log.notice(`Removed ${name}: a process that is gone has left it half written`);
-      }
-    } catch (error) {
-      throw new StartError(`Can't look into the folder of ${path}: ${errorText(error)}`);
     }
   }
 

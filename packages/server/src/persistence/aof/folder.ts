@@ -4,6 +4,7 @@ import { type AofFile, formatManifest, type Manifest, parseManifest } from '@slo
 import type { Config } from '../../config/config.ts';
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { AppendFile, ByteSource, HostFiles, HostFolders, Log } from '../../runtime/host.ts';
+import { removeLeftovers } from '../../runtime/leftovers.ts';
 import { type Steps, waitFor } from './steps.ts';
 
 const EMPTY: Manifest = { base: null, incrementals: [], history: [] };
@@ -92,18 +93,7 @@ export class Folder {
 
   /** Deletes the temporary files that killed processes have left. One may be as large as a base. To be called while none is written. */
   removeLeftovers(log: Log): void {
-    try {
-      const targets = (this.#folders.list(this.path) ?? []).flatMap(({ name }) =>
-        name.startsWith(`${this.stem}.`) ? (/^(.*)\.tmp-[\d-]+$/.exec(name)?.[1] ?? []) : [],
-      );
-      for (const target of new Set(targets)) {
-        for (const name of this.#files.removeLeftovers(this.pathOf(target))) {
-          log.notice(`Removed ${name}: a process that is gone has left it half written`);
-        }
-      }
-    } catch (error) {
-      log.warning(`Can't remove the temporary files in ${this.path}: ${fileFailureText(error)}`);
-    }
+    removeLeftovers(this.#files, log, this.path, this.stem);
   }
 
   *create(): Steps {
