@@ -158,6 +158,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   #updateAnswering(): Answering {
     const answering = decideAnswering({
       census: this.topology.census,
+      assignedSlots: this.topology.assignedSlotCount,
       options: this.#options,
       isInDoubt: this.#isInDoubt,
       holdsReplies: this.#facts.hasDurableWrites(),

@@ -15,7 +15,7 @@ import {
   type Topology,
 } from '@slotmesh/topology';
 import type { CompleteFacts, FailoverObstacle, FailoverOptions } from './contract.ts';
-import { dataAgeMaxMs } from './limits.ts';
+import { dataAgeMaxMs, headStartMs } from './limits.ts';
 
 /** A replica, `topology.self`, at the end of a batch. */
 export interface Candidacy {
@@ -27,6 +27,8 @@ export interface Candidacy {
   readonly isManual: boolean;
   /** Until when the data were complete under an earlier primary of this shard. Null: unknown. */
   readonly inheritedMs: Millis | null;
+  /** When this replica started with the data that it has. Null: it has synchronized since, or has changed its shard or role. */
+  readonly loadedMs: Millis | null;
 }
 
 /** Why this replica does not ask for votes, even if a majority would give them; null = it stands. */
@@ -50,6 +52,8 @@ export function decideCandidacy(candidacy: Candidacy): FailoverObstacle | 'notNe
 /** What decides whether a node answers commands on keys. */
 export interface AnsweringFacts {
   readonly census: Pick<Census, 'voters' | 'majority' | 'reachableVoters' | 'servedSlots'>;
+  /** Slots with an owner, also one that has failed. */
+  readonly assignedSlots: number;
   /** cluster-write-lease and cluster-require-full-coverage. */
   readonly options: { readonly lease: boolean; readonly requireFullCoverage: boolean };
   /** It compares offsets after a start or has stepped down, or another process claims its slots or its id. */
@@ -76,11 +80,13 @@ export interface Answering {
 export function decideAnswering(facts: AnsweringFacts): Answering {
   const { options, isInDoubt, holdsReplies, reliesOnKeepers } = facts;
   const { voters, majority, reachableVoters, servedSlots } = facts.census;
-  // A minority marks no owner as failed, so it cannot count on full coverage.
-  const needsMajority = !reliesOnKeepers || options.requireFullCoverage;
-  const hasMajority = !needsMajority || reachableVoters >= majority;
-  const isCovered = !options.requireFullCoverage || servedSlots === SLOT_COUNT;
-  const lack = !hasMajority ? 'minority' : isCovered ? null : 'slotNotServed';
+  const isInMinority = reachableVoters < majority;
+  // The keepers do not replace a primary whose members confirm it. If it stopped, its shard would stay down.
+  const servesAlone = reliesOnKeepers && (holdsReplies || !options.requireFullCoverage);
+  // A minority may never learn that a failed owner is back, or has a successor.
+  const coveredSlots = isInMinority ? facts.assignedSlots : servedSlots;
+  const isCovered = !options.requireFullCoverage || coveredSlots === SLOT_COUNT;
+  const lack = isInMinority && !servesAlone ? 'minority' : isCovered ? null : 'slotNotServed';
   return {
     mayAnswer: !isInDoubt && lack === null,
     // Without voters no node serves any slot yet: this is a new cluster, not a minority.
@@ -106,12 +112,26 @@ function syncObstacle(facts: CompleteFacts): 'unsynced' | null {
   return facts.syncsEveryWrite() && !facts.isDurable() ? 'unsynced' : null;
 }
 
-function ageObstacle(candidacy: Candidacy, primary: NodeIndex): 'dataAge' | null {
+function ageObstacle(candidacy: Candidacy, primary: NodeIndex): 'dataAge' | 'waitingDelay' | null {
   const lastMs = candidacy.facts.lastPrimaryInteractionMs();
   if (lastMs === null && !holdsAnyOf(candidacy, primary)) return 'dataAge';
   if (isBehind(candidacy, primary)) return 'dataAge';
-  if (isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return 'dataAge';
-  return null;
+  if (!isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return null;
+  return loadedDataObstacle(candidacy, primary);
+}
+
+/**
+ * Data from files have no known age. redis-server never elects them, so a shard stays down if all
+ * its nodes restart and the primary does not return. Here they age while the primary is heard.
+ */
+function loadedDataObstacle(
+  { topology, options, nowMs, loadedMs }: Candidacy,
+  primary: NodeIndex,
+): 'dataAge' | 'waitingDelay' | null {
+  if (loadedMs === null) return 'dataAge';
+  if (topology.dataReceivedMs(primary) - loadedMs > dataAgeMaxMs(options)) return 'dataAge';
+  const waitedMs = nowMs - Math.max(topology.failTimeMs(primary), loadedMs);
+  return waitedMs < headStartMs(options.nodeTimeoutMs) ? 'waitingDelay' : null;
 }
 
 /**

@@ -75,6 +75,9 @@ export class Election {
   #hasPolicyFailed = false;
   /** Until when the data were complete under an earlier primary of this shard. Null: unknown, or of another shard. */
   #inheritedMs: Millis | null = null;
+  /** Whether the data, the shard and the role are still those of the start. */
+  #hasLoadedData = true;
+  #startedMs: Millis | null = null;
   #obstacle: FailoverObstacle | null = null;
   #obstacleReportedMs: Millis = Number.NEGATIVE_INFINITY;
 
@@ -88,6 +91,7 @@ export class Election {
   /** Drops the attempt, because the role or the primary changed. */
   reset(): void {
     this.#inheritedMs = null;
+    this.#hasLoadedData = false;
     this.#attempt = null;
     this.#collisions = 0;
     this.#hasPolicyFailed = false;
@@ -126,8 +130,10 @@ export class Election {
    */
   resetWithinShard(): void {
     const lastMs = this.#facts.lastPrimaryInteractionMs() ?? this.#inheritedMs;
+    const hasLoadedData = this.#hasLoadedData && lastMs === null;
     this.reset();
     this.#inheritedMs = lastMs;
+    this.#hasLoadedData = hasLoadedData;
   }
 
   /**
@@ -143,7 +149,11 @@ export class Election {
     const facts = this.#facts;
     const isManual = this.#manual.canStart;
     const inheritedMs = this.#inheritedMs;
-    const obstacle = decideCandidacy({ topology, options, facts, nowMs, isManual, inheritedMs });
+    this.#startedMs ??= nowMs;
+    this.#hasLoadedData &&= facts.lastPrimaryInteractionMs() === null;
+    const loadedMs = this.#hasLoadedData ? this.#startedMs : null;
+    const candidacy = { topology, options, facts, nowMs, isManual, inheritedMs, loadedMs };
+    const obstacle = decideCandidacy(candidacy);
     if (obstacle === 'notNeeded') {
       this.#obstacle = null;
       return null;

@@ -26,6 +26,7 @@
  * | what this package does | why | option |
  * |---|---|---|
  * | never elects a replica automatically if it has no key of its primary's slots and was never synchronized, whatever `replicaValidityFactor` is | all other copies would be discarded for an empty one | – |
+ * | elects a replica that has only the data of its files, two node timeouts after its primary has failed | in Redis a shard stays down if all its nodes restart and the primary does not return | – |
  * | never elects a replica that is loading data | incomplete data would win | – |
  * | measures the age of a replica's data at the failure of its primary | Redis also counts the time after it, and a shard stays down if no replica could be elected for a while | – |
  * | keeps the age of its data when it follows another primary of its shard (as Valkey does) | that primary may fail before the replica has reached it | – |

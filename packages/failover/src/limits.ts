@@ -56,3 +56,11 @@ export function dataAgeMaxMs(options: {
 }): number {
   return options.replPingPeriodMs + options.nodeTimeoutMs * options.replicaValidityFactor;
 }
+
+/**
+ * How long a replica with data from files waits after the failure of its primary. That primary may
+ * only be slow to start, and it probably has more writes. So has a replica that kept running.
+ */
+export function headStartMs(nodeTimeoutMs: number): number {
+  return 2 * nodeTimeoutMs;
+}

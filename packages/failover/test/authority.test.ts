@@ -27,6 +27,7 @@ function candidacy() {
     nowMs: START_MS,
     isManual: false,
     inheritedMs: null,
+    loadedMs: null,
   };
 }
 
@@ -69,6 +70,9 @@ const CHANGES: Record<string, Change> = {
   manual: (one) => Object.assign(one, { isManual: true }),
   'an hour later': (one) => Object.assign(one, { nowMs: START_MS + 3_600_000 }),
   'fresh data of a former primary': (one) => Object.assign(one, { inheritedMs: START_MS }),
+  restarted: (one) => Object.assign(one, { loadedMs: START_MS - 2 * NODE_TIMEOUT_MS }),
+  'restarted long ago': (one) => Object.assign(one, { loadedMs: OLDEST_MS - 1 }),
+  'head start over': (one) => Object.assign(one, { nowMs: START_MS + 2 * NODE_TIMEOUT_MS }),
   'no-failover': ({ options }) => Object.assign(options, { replicaNoFailover: true }),
   'any age': ({ options }) => Object.assign(options, { replicaValidityFactor: 0 }),
   'votes lost': ({ topology }) => Object.assign(topology, { hasVoteMemory: false }),
@@ -115,6 +119,15 @@ describe('who may stand', () => {
     ['heard, old report', 'uncorroborated'],
     ['heard, report of a replica', 'uncorroborated'],
     ['heard, report of a voter, primary at 10', null],
+    // Data from files
+    ['never linked, restarted, own keys', 'waitingDelay'],
+    ['never linked, restarted, own keys, head start over', null],
+    ['never linked, restarted, own keys, any age', null],
+    ['never linked, restarted, own keys, stepped down empty', null],
+    ['never linked, restarted, head start over', 'dataAge'],
+    ['never linked, restarted, foreign keys, head start over', 'dataAge'],
+    ['never linked, restarted long ago, own keys, head start over', null],
+    ['never linked, restarted long ago, own keys, heard, head start over', 'dataAge'],
     // The comparison of offsets
     ['stepped down at 10, heard, offset 10', 'dataAge'],
     ['stepped down at 10, heard, offset 11', null],
@@ -164,7 +177,12 @@ describe('who may answer', () => {
     ['durable on', true, null, false, false],
     ['durable on, in doubt', false, null, false, false],
     ['durable on, gap', false, 'slotNotServed', false, false],
-    ['durable on, minority', false, 'minority', false, false],
+    ['durable on, failed owner', false, 'slotNotServed', false, false],
+    ['durable on, minority', true, null, false, false],
+    ['durable on, minority, failed owner', true, null, false, false],
+    ['durable on, minority, gap', false, 'slotNotServed', false, false],
+    ['durable replica, minority', false, 'minority', false, true],
+    ['durable replica, minority, partial coverage', true, null, false, true],
     ['durable on, minority, gap, partial coverage', true, null, false, false],
   ])('%s', (what, mayAnswer, downReason, needsLease, waitsAfterMinority) => {
     const has = (fact: string) => what.split(', ').includes(fact);
@@ -172,11 +190,15 @@ describe('who may answer', () => {
       ? { voters: 0, majority: 1, reachableVoters: 0 }
       : { voters: 3, majority: 2, reachableVoters: has('minority') ? 1 : 2 };
     const answering = decideAnswering({
-      census: { ...voters, servedSlots: has('gap') ? 16_383 : 16_384 },
+      census: {
+        ...voters,
+        servedSlots: has('gap') || has('failed owner') ? 16_383 : 16_384,
+      },
+      assignedSlots: has('gap') ? 16_383 : 16_384,
       options: { lease: !has('lease off'), requireFullCoverage: !has('partial coverage') },
       isInDoubt: has('in doubt'),
       holdsReplies: has('durable starting') || has('durable on'),
-      reliesOnKeepers: has('durable on'),
+      reliesOnKeepers: has('durable on') || has('durable replica'),
     });
     expect(answering).toEqual({ mayAnswer, downReason, needsLease, waitsAfterMinority });
   });

@@ -285,8 +285,8 @@ export const ELECTIONS: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/authority.ts',
-        find: "if (isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return 'dataAge';",
-        replace: '',
+        find: 'isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)',
+        replace: 'false',
       },
     ],
     script: 'data-age',
@@ -303,8 +303,8 @@ export const ELECTIONS: readonly Mutant[] = [
       },
       {
         file: 'failover/src/authority.ts',
-        find: "if (isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return 'dataAge';",
-        replace: '',
+        find: 'isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)',
+        replace: 'false',
       },
     ],
     script: 's11-empty-replica',

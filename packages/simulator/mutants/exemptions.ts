@@ -57,13 +57,12 @@ function electedAfter({ faults = [], beyond = [] }: Options): Options {
 const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
   {
     name: 'shard-needs-majority',
-    breaks:
-      'A durable shard needs a majority of the primaries, although it needs no full coverage.',
+    breaks: 'A durable shard needs a majority of the primaries.',
     edits: [
       {
         file: 'failover/src/authority.ts',
-        find: '!reliesOnKeepers || options.requireFullCoverage',
-        replace: 'true',
+        find: 'isInMinority && !servesAlone',
+        replace: 'isInMinority',
       },
     ],
     options: {

@@ -148,9 +148,9 @@ export const RECOVERY: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/authority.ts',
-        find: "if (isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)) return 'dataAge';",
+        find: 'isOutdated(candidacy, primary, lastMs ?? candidacy.inheritedMs)',
         replace:
-          "if (candidacy.nowMs - lastMs - candidacy.options.nodeTimeoutMs > dataAgeMaxMs(candidacy.options)) return 'dataAge';",
+          '(candidacy.nowMs - lastMs - candidacy.options.nodeTimeoutMs > dataAgeMaxMs(candidacy.options))',
       },
     ],
     options: enduring('forgotten'),

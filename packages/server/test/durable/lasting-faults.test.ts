@@ -240,7 +240,22 @@ describe('without a majority of the primaries', () => {
     expectLasting(cluster, successor);
   });
 
-  it('a shard serves and fails over alone, unless it needs full coverage', () => {
+  it.each([1, 2])('one broken link stops neither of two with %i replicas each', (replicas) => {
+    const cluster = start({ primaries: 2, replicas });
+    cluster.reject(0, [1]);
+    expectLasting(cluster, 0);
+    expect(cluster.ask(0, 'CLUSTER INFO')).toContain('cluster_slots_pfail:8192');
+    expect(cluster.ask(1, 'INCR a')).toBe(1);
+  });
+
+  it('a shard that the majority finds failed stops the others, if they need full coverage', () => {
+    const cluster = start({ primaries: 3 });
+    cluster.kill(P, R1, R2);
+    cluster.advance(3 * NODE_TIMEOUT_MS);
+    expect(String(cluster.ask(2, 'GET a'))).toContain('CLUSTERDOWN');
+  });
+
+  it('a shard serves and fails over alone', () => {
     const cluster = start({ primaries: 3, directives: PARTIAL });
     cluster.isolate(P, R1, R2);
     expectLasting(cluster, P);
@@ -253,7 +268,7 @@ describe('without a majority of the primaries', () => {
     expect(String(cluster.ask(R1 + R2 - successor, 'GET b'))).toContain('MOVED');
     cluster.ask(successor, 'CONFIG SET cluster-require-full-coverage yes');
     cluster.advance(1000);
-    expect(String(cluster.ask(successor, 'GET b'))).toContain('CLUSTERDOWN');
+    expect(cluster.ask(successor, 'GET b')).toBe('2');
   });
 
   it('the keepers replace a primary that is back without its data', () => {

@@ -27,7 +27,6 @@ export const EXCUSED_RULES = {
   'ended-script': 'C13',
   'unsure-definition': 'U2',
   'unsaved-data-id': 'N6',
-  'needs-all-shards': 'N12',
   'older-folder': 'N9',
   'beyond-tcp': 'A10 A11 A17b B1 B2 B3',
   'beyond-disk': 'A2 A4 A5 A7 A17 C3 C5 C7 C8 D1 M1 N9 Q8',

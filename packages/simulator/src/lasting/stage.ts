@@ -3,7 +3,7 @@
 import { PROXY } from '../applications/proxy.ts';
 import { countUp } from '../collections.ts';
 import type { RecordWatch } from '../durable-writes/record-watch.ts';
-import { chosenRecord, describeRecord, machineOf, primaryOf } from '../durable-writes/shards.ts';
+import { chosenRecord, describeRecord, primaryOf } from '../durable-writes/shards.ts';
 import type { Traffic } from '../durable-writes/traffic.ts';
 import { namesOf } from '../faults/fault.ts';
 import type { Verdict } from '../invariants/invariant.ts';
@@ -53,25 +53,9 @@ export function* endureLastingFaults(parts: StageParts, endStrikes: () => void):
   const searchMs = (world.nodes.length - core.length) * ASK_MS + RECONNECT_MS;
   const withinMs =
     slowest(world.options, TIMEOUTS * nodeTimeoutMs + EXTRA_MS) + searchMs + steadyMs;
-  const lateMs = world.nowMs + withinMs - steadyMs;
-  const ask = (): Verdict => {
-    const verdict = unserved(parts, clients, steadyMs);
-    if (verdict === null || world.nowMs < lateMs || !lacksOnlyCoverage(parts, core)) return verdict;
-    return world.history.tally.excuse('N12', 'needs-all-shards');
-  };
-  yield { rule: 'N12', withinMs, ask };
+  yield { rule: 'N12', withinMs, ask: () => unserved(parts, clients, steadyMs) };
   for (const client of clients) client.stop();
   for (const { undo } of kept) undo();
-}
-
-/** A primary outside of the core has a working shard, and reaches too few other primaries. One broken link must cause no failover. */
-function lacksOnlyCoverage({ world, slots }: StageParts, core: readonly SimulatedNode[]): boolean {
-  const primary = primaryOf(world, slots[0]);
-  if (!world.options.cluster.requireFullCoverage || primary === undefined) return false;
-  if (core.some((node) => node === primary)) return false;
-  const { isLeading, isDown, stall } = machineOf(primary);
-  const { reachableVoters, majority } = primary.topology.census;
-  return isLeading && !isDown && stall === null && reachableVoters < majority;
 }
 
 /** Null if not even all nodes suffice, because members have lost their data. */
