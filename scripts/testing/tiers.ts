@@ -87,6 +87,7 @@ const FAILOVER = [
   'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,replicas,tls-mixed,upgrade}.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'apps/slotmesh/test/deploy/scenes.test.ts',
+  'apps/slotmesh/test/lost-writes/failovers.test.ts',
   'packages/member/test/examples.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',
   'apps/proxy/test/advice/advice.test.ts',

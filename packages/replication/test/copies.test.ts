@@ -150,8 +150,13 @@ describe('what a node gives up', () => {
 
   it('is the stream after the fork, in the database that was selected there', () => {
     const { stream, ...rest } = givenUp('A64 C99 w99')!;
-    expect(rest).toEqual({ historyId: IDS.A, offset: 68, forkOffset: 64 });
+    expect(rest).toEqual({ historyId: IDS.A, offset: 68, forkOffset: 64, earlier: [] });
     expect([stream!.database, String(Buffer.concat(stream!.chunks))]).toEqual([3, '456789']);
+  });
+
+  it('names the earlier histories, whose writes other nodes may save too', () => {
+    const given = givenUpFor(copy('A62 w62'), copy('A64 B69 C70 w68'), log);
+    expect(given).toMatchObject({ historyId: IDS.B, earlier: [{ id: IDS.A, endOffset: 64 }] });
   });
 
   it.each(['A59 C99 w99', 'C99 w99'])(

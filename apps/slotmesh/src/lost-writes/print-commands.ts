@@ -63,7 +63,7 @@ export class CommandPrinter {
   #readComment(reader: AofReader, spans: Span[]): boolean {
     const line = reader.bytes(reader.entryStart, reader.entryEnd);
     const [head, first, from, to] = latin1(line, 0, line.length).split(/[:\s]/);
-    if (head === '#HISTORY') spans.push({ id: first, from: Number(from), to: Number(to) });
+    if (head === '#SPAN') spans.push({ id: first, from: Number(from), to: Number(to) });
     if (head !== '#AT') return false;
     const hasIt = (span: Span) => span.from < Number(first) && Number(first) <= span.to;
     const id = spans.find(hasIt)?.id;

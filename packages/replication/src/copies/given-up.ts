@@ -1,7 +1,13 @@
 // What a full synchronization would cost a node. It decides that alone, from its own position and that of the snapshot.
 
 import type { StreamLog } from '../stream-log.ts';
-import { type CopyPosition, compareCopies, type Fork, historyOfLastWrite } from './position.ts';
+import {
+  type CopyPosition,
+  compareCopies,
+  type Fork,
+  historiesOf,
+  historyOfLastWrite,
+} from './position.ts';
 
 /** Writes that the snapshot lacks. */
 export interface GivenUp {
@@ -10,6 +16,8 @@ export interface GivenUp {
   readonly offset: number;
   /** They follow this offset. Null: the snapshot shares no history with this node. */
   readonly forkOffset: number | null;
+  /** The histories before that of the last write, the oldest first. */
+  readonly earlier: readonly { readonly id: string; readonly endOffset: number }[];
   /** The stream after the fork, which begins in `database`. Null if the backlog lacks a part. */
   readonly stream: { readonly database: number; readonly chunks: readonly Uint8Array[] } | null;
 }
@@ -29,6 +37,10 @@ export function givenUpFor(
     historyId: historyOfLastWrite(own),
     offset: own.lastWrite,
     forkOffset: fork?.offset ?? null,
+    earlier: historiesOf(own)
+      .filter(({ offset }) => offset < own.lastWrite)
+      .map(({ id, offset }) => ({ id, endOffset: offset }))
+      .reverse(),
     stream: fork === null || log === null ? null : streamAfter(fork, log),
   };
 }

@@ -60,7 +60,7 @@ function forkOf(copy: CopyPosition, other: CopyPosition): Fork | null {
 }
 
 /** The latest first. A replica takes the line of its primary before it has caught up, so a fork can be beyond its offset. */
-function historiesOf({ id, offset, line }: CopyPosition): Fork[] {
+export function historiesOf({ id, offset, line }: CopyPosition): Fork[] {
   const earlier = (line === '' ? [] : line.split('_')).map((word): Fork => {
     const [id, end, db] = word.split('-');
     return Number(end) > offset

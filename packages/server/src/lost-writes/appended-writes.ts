@@ -10,7 +10,7 @@ import type { Config } from '../config/config.ts';
 import { Folder } from '../persistence/aof/folder.ts';
 import { nextChunk, type Steps } from '../persistence/aof/steps.ts';
 import type { FileReader, HostFiles } from '../runtime/host.ts';
-import { CommandFile, isWrite, selectedBy } from './command-file.ts';
+import { CommandFile, changesData, selectedBy } from './command-file.ts';
 import type { Draft } from './draft.ts';
 import type { Loss } from './kept-files.ts';
 import { CANCELLED, type GivenUp, lineOf } from './sources.ts';
@@ -57,6 +57,8 @@ export function* fromAppendOnly(
 
 class Search {
   readonly file: CommandFile;
+  /** A seal has covered the last write. */
+  isComplete = false;
   readonly #given: GivenUp;
   readonly #forkOffset: number;
   /** The offset of the last seal that has one, and the bytes of the commands since. */
@@ -66,7 +68,6 @@ class Search {
   #skippedOffset = Number.NEGATIVE_INFINITY;
   #historyId = '';
   #hasTaken = false;
-  #hasReachedEnd = false;
 
   constructor(given: GivenUp, forkOffset: number) {
     this.#given = given;
@@ -74,13 +75,10 @@ class Search {
     this.file = new CommandFile(forkOffset, lineOf(given));
   }
 
-  get isComplete(): boolean {
-    return this.#hasReachedEnd && this.#unsealedBytes === 0;
-  }
-
   /** Returns false if no exact result is possible. */
   read(reader: AofReader): boolean {
     for (let kind = reader.next(); kind !== null; kind = reader.next()) {
+      if (this.isComplete) continue;
       if (kind === 'command') this.#command(reader);
       else if (!this.#comment(reader)) return false;
     }
@@ -90,13 +88,13 @@ class Search {
   #command(reader: AofReader): void {
     const selected = selectedBy(reader);
     if (selected !== null) this.file.database = selected;
+    const isFrame = isWord(reader, 0, 'MULTI') || isWord(reader, 0, 'EXEC');
     // The file has its own SELECTs and notes.
-    if (selected !== null || !isWrite(reader) || this.#sealedOffset === null) return;
+    if (!(isFrame || changesData(reader)) || this.#sealedOffset === null) return;
     const start = this.#sealedOffset + this.#unsealedBytes;
     const length = reader.entryEnd - reader.entryStart;
     this.#unsealedBytes += length;
     const isLost = start + length > this.#forkOffset;
-    const isFrame = isWord(reader, 0, 'MULTI') || isWord(reader, 0, 'EXEC');
     if (isLost || isFrame) this.file.add(reader, start + length);
     else this.#skippedOffset = start;
     this.#hasTaken ||= isLost;
@@ -111,7 +109,7 @@ class Search {
     this.#unsealedBytes = 0;
     this.#skippedOffset = Number.NEGATIVE_INFINITY;
     this.#historyId = seal.historyId ?? this.#historyId;
-    this.#hasReachedEnd ||=
+    this.isComplete =
       offset >= this.#given.offset &&
       lineOf(this.#given).some(
         ({ id, endOffset }) => id === this.#historyId && endOffset >= this.#given.offset,

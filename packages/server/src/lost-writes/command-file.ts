@@ -1,15 +1,13 @@
 // Makes the bytes of a file of lost commands. It is an append-only file with two kinds of comments, by which `slotmesh lost-writes`
 // recognizes the writes that several nodes have saved:
 //
-//   #HISTORY:ID FROM TO   at the start: the file has all writes of this history that end after FROM, and not after TO
+//   #SPAN:ID FROM TO      at the start: the file has all writes of this history that end after FROM, and not after TO
 //   #AT:OFFSET            before each command or transaction: where its first write ends in the replication stream
 
 import type { AofReader } from '@slotmesh/aof';
+import { isWrite } from '@slotmesh/replication/internal';
 import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
 import { concatBytes, isWord, latin1Bytes } from '@slotmesh/resp/internal';
-
-/** Any other command counts as a write, so those of extensions and of newer servers are kept too. */
-const NO_WRITES = ['PING', 'REPLCONF', 'PUBLISH', 'SPUBLISH', 'ECHO', 'SCRIPT'];
 
 /** A history, and the offset at which the next one has forked from it. */
 export interface HistoryEnd {
@@ -17,12 +15,9 @@ export interface HistoryEnd {
   readonly endOffset: number;
 }
 
-export function isWrite(command: Arguments): boolean {
-  if (!isWord(command, 0, 'CLUSTER')) return !NO_WRITES.some((name) => isWord(command, 0, name));
-  if (command.count < 3) return false;
-  return (
-    isWord(command, 1, 'FLUSHSLOT') || (isWord(command, 1, 'IMPORT') && isWord(command, 2, 'KEYS'))
-  );
+/** Notes and the cache of scripts are no data. */
+export function changesData(command: Arguments): boolean {
+  return isWrite(command) && !isWord(command, 0, 'ECHO') && !isWord(command, 0, 'SCRIPT');
 }
 
 /** The database that a command selects; null if it is no SELECT. */
@@ -36,6 +31,7 @@ export class CommandFile {
   count = 0;
   /** The database that the source has selected. */
   database = 0;
+  readonly #lastOffset: number;
   #writtenDatabase = -1;
   #head = '';
   #pieces: Uint8Array[] = [];
@@ -47,9 +43,10 @@ export class CommandFile {
     let from = forkOffset;
     for (const { id, endOffset } of line) {
       if (endOffset <= from) continue;
-      this.#head += `#HISTORY:${id} ${from} ${endOffset}\r\n`;
+      this.#head += `#SPAN:${id} ${from} ${endOffset}\r\n`;
       from = endOffset;
     }
+    this.#lastOffset = from;
   }
 
   /** Takes the reader's command, which ends at `offset` of the stream. Call {@link take} before the reader gets more bytes. */
@@ -60,10 +57,12 @@ export class CommandFile {
     else if (isWord(command, 0, 'EXEC')) {
       this.count += this.#openCount ?? 0;
       this.#endTransaction('EXEC');
-    } else if (isWrite(command)) this.#addWrite(command, offset);
+    } else if (changesData(command)) this.#addWrite(command, offset);
   }
 
   #addWrite(command: AofReader, offset: number): void {
+    // After its last write, the node has only cleaned up. A replay of that would delete newer values.
+    if (offset > this.#lastOffset) return;
     const pieces = this.#pieces;
     if (!this.#openCount) pieces.push(latin1Bytes(`${this.#head}#AT:${offset}\r\n`));
     this.#head = '';

@@ -157,7 +157,7 @@ export class LostWrites implements LostWritesPort {
       (error) => {
         if (isOver()) return;
         this.#parts.log.warning(
-          `Can't save the writes that this node has to give up in ${this.#pathOf('')}: ${fileFailureText(error)}. ${given.slots ? '' : 'It synchronizes when that has worked. '}Repair the disk or free space on it. To drop these writes and all saved ones instead, use CONFIG SET ${BOUND} 0`,
+          `Can't save the writes that this node has to give up in ${this.#pathOf('')}: ${fileFailureText(error)}. ${given.slots ? '' : 'It synchronizes when that has worked, or without them after CLUSTER REPLICATE. '}Repair the disk or free space on it. To drop these writes and all saved ones instead, use CONFIG SET ${BOUND} 0`,
         );
         done(false);
       },

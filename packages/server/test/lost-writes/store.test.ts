@@ -29,6 +29,12 @@ it('keeps nothing of a stream without writes, or of a new node', () => {
   expect(store.paths).toEqual([]);
 });
 
+it('leaves out the expiries after the last write', () => {
+  const store = new Store();
+  store.keep({ ...streamOf('INCR a', 'DEL expired'), offset: streamOf('INCR a').offset });
+  expect(store.words()).toBe('SELECT 0 INCR a');
+});
+
 it('keeps a whole copy that a node can load', () => {
   const store = new Store();
   store.ask(0, 'SET a 1');
@@ -128,7 +134,7 @@ it('lets administrators read and delete its files, and no others', () => {
   }
   store.ask(0, 'ACL SETUSER app on nopass ~* +@all -@admin');
   expect(store.ask(0, 'ACL DRYRUN app LOSTWRITES LIST')).toContain('no permissions');
-  expect(store.ask(0, `LOSTWRITES READ ${name} 1`)).toMatch(/^HISTORY.*INCR/s);
+  expect(store.ask(0, `LOSTWRITES READ ${name} 1`)).toMatch(/^SPAN.*INCR/s);
   expect(store.ask(0, `LOSTWRITES READ ${name} 9999`)).toBe('');
   expect(store.nodes[0].server.metrics()).toContain('slotmesh_lost_writes_files 1\n');
   expect([store.ask(0, `LOSTWRITES DELETE ${name}`), store.paths]).toEqual(['OK', []]);
