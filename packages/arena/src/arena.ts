@@ -260,7 +260,9 @@ export class Arena {
   /** Segments that would be empty if the blocks of each class were stored without gaps. */
   get surplusSegments(): number {
     let count = 0;
-    for (let sizeClass = 0; sizeClass < CLASS_COUNT; sizeClass++) count += this.#surplus(sizeClass);
+    for (let sizeClass = 0; sizeClass < CLASS_COUNT; sizeClass++) {
+      if (this.#segmentsOf[sizeClass] > 0) count += this.#surplus(sizeClass);
+    }
     return count;
   }
 

@@ -1,7 +1,7 @@
 // What must be true between the nodes of a configuration, whatever it came from: a file, its JSON form, or a caller who
 // wants it written. A file that breaks one of these rules was cut, altered or mixed up, and is not guessed at.
 
-import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { wrongType } from '@slotmesh/crc16-slots/internal';
 import { NodesConfError, type NodesConfErrorCode } from './errors.ts';
 import { checkHandover } from './handovers.ts';
@@ -63,13 +63,13 @@ export function checkNodes(
     byId.set(node.id, node);
   });
   checkSelf(nodes, lineOf);
-  const slotOwners = new Uint8Array(SLOT_COUNT);
+  const owned = new Int32Array(SLOT_COUNT / 32);
   nodes.forEach((node, index) => {
     const fail: Fail = (code, reason) => {
       throw new NodesConfError(code, lineOf(index), reason);
     };
     checkPrimary(node, byId, fail);
-    checkSlots(node, slotOwners, fail);
+    checkSlots(node, owned, fail);
     checkOpenSlots(node, byId, fail);
   });
   checkCircles(nodes, byId, lineOf);
@@ -97,15 +97,19 @@ function checkPrimary(
   if (!byId.has(node.primary)) fail('UNKNOWN_NODE', `its primary ${node.primary} has no line`);
 }
 
-function checkSlots(node: NodesConfNode, slotOwners: Uint8Array, fail: Fail): void {
+/** `owned` collects the slots of all nodes, as the words of a SlotSet. */
+function checkSlots(node: NodesConfNode, owned: Int32Array, fail: Fail): void {
   if (node.slots.count === 0) return;
   if (node.role === 'replica') fail('REPLICA_WITH_SLOTS', 'a replica owns slots');
-  // By ranges: this runs at every save, and a step for each of 16384 slots would be most of its cost.
-  for (const { start, end } of node.slots.ranges()) {
-    const twice = slotOwners.subarray(start, end + 1).indexOf(1);
-    if (twice !== -1) fail('SLOT_TWICE', `slot ${start + twice} has another owner already`);
-    slotOwners.fill(1, start, end + 1);
+  // By words: this runs at every save, and a step for each of 16384 slots would be most of its cost.
+  const { words, low, high } = node.slots;
+  let common = 0;
+  for (let i = low; i < high; i++) common |= owned[i] & words[i];
+  if (common !== 0) {
+    const twice = SlotSet.fromBitmap(new Uint8Array(owned.buffer)).intersection(node.slots);
+    fail('SLOT_TWICE', `slot ${twice.first} has another owner already`);
   }
+  for (let i = low; i < high; i++) owned[i] |= words[i];
 }
 
 function checkOpenSlots(

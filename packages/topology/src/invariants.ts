@@ -94,7 +94,10 @@ function countOwned(topology: Topology): Uint32Array {
     const owner = topology.ownerOf(slot);
     if (owner === NO_NODE) continue;
     if (owner !== last) {
-      check(topology.has(owner), () => `slot ${slot} belongs to a node that is not in the table`);
+      // Not with `check`: a function that captures `slot` would cost an allocation for each slot.
+      if (!topology.has(owner)) {
+        throw new TopologyAssertionError(`slot ${slot} belongs to a node that is not in the table`);
+      }
       ({ bitmap } = topology.slotsOf(owner));
       last = owner;
     }

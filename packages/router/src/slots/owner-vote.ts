@@ -20,12 +20,15 @@ export class OwnerVote {
   readonly #indexes: Map<string, number> = new Map();
   /** For each view, its ballot for each slot. */
   readonly #views: Ballot[][] = [];
+  /** 1 for each slot at which a range begins or has ended. Other slots have the ballots of the slot before. */
+  readonly borders: Uint8Array = new Uint8Array(SLOT_COUNT + 1);
 
   add(view: ClusterView): void {
     const ballots = new Array<Ballot>(SLOT_COUNT).fill(NO_OWNER);
     for (const range of view) {
       const ballot = { owner: this.#indexOf(range), rank: range.rank ?? 0 };
       ballots.fill(ballot, range.start, range.end + 1);
+      this.borders[range.start] = this.borders[range.end + 1] = 1;
     }
     this.#views.push(ballots);
   }

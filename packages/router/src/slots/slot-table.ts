@@ -73,13 +73,15 @@ export class SlotTable {
     const moved = this.#moved;
     let present: Shard | null = null;
     let index = -1;
+    let winner = vote.winner(0, index);
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
       // Neighbouring slots usually have the same owner.
-      if (bySlot[slot] !== present) {
+      if (bySlot[slot] !== present || vote.borders[slot] === 1) {
         present = bySlot[slot];
         index = present === null ? -1 : (indexes.get(present.primary) ?? -1);
+        winner = vote.winner(slot, index);
       }
-      if (moved.size === 0 || !moved.has(slot)) bySlot[slot] = shards[vote.winner(slot, index)];
+      if (moved.size === 0 || !moved.has(slot)) bySlot[slot] = shards[winner];
       else if (index >= 0) bySlot[slot] = shards[index];
     }
     this.#forgetUnused();

@@ -3,5 +3,7 @@
 import type { Database, Keyspace } from '@slotmesh/keyspace';
 
 export function sumOver(keyspace: Keyspace, of: (database: Database) => number): number {
-  return keyspace.databases.reduce((sum, database) => sum + of(database), 0);
+  let sum = 0;
+  for (const database of keyspace.databases) sum += of(database);
+  return sum;
 }
