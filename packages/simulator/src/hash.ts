@@ -27,8 +27,13 @@ const TEXTS_MAX = 100_000;
 
 /** The hash of a text that occurs often, such as an id, a host or the name of a field. */
 export function hashText(text: string): number {
-  if (texts.size >= TEXTS_MAX) texts.clear();
-  return getOrAdd(texts, text, () => hashFreshText(text));
+  let hash = texts.get(text);
+  if (hash === undefined) {
+    if (texts.size >= TEXTS_MAX) texts.clear();
+    hash = hashFreshText(text);
+    texts.set(text, hash);
+  }
+  return hash;
 }
 
 /** As {@link hashText}, without caching. */
@@ -42,7 +47,7 @@ export function hashFreshText(text: string): number {
 const slotSets = new WeakMap<SlotSet, number>();
 
 function hashSlots(slots: SlotSet): number {
-  return getOrAdd(slotSets, slots, () => hashBytes(slots.bitmap));
+  return slotSets.get(slots) ?? getOrAdd(slotSets, slots, () => hashBytes(slots.bitmap));
 }
 
 function hashBytes(bytes: Uint8Array): number {

@@ -88,7 +88,7 @@ export interface RoutedCommand {
   readonly write: boolean;
   readonly asking?: boolean;
   /** The number in its key; without one, all nodes have the key. */
-  readonly value?: number;
+  readonly value?: number | undefined;
 }
 
 /** What a node would answer to a client's command, without sending one. */
@@ -99,7 +99,13 @@ export function routeAt(
   const isMissing = value !== undefined && !node.data.has(slot, value);
   const missingCount = (): number => (isMissing ? 1 : 0);
   return node.core.route(node.clockMs, {
-    ...{ slot, write, asking, crossSlot: false, shardedPubSub: false, isMigrate: false },
-    ...{ readonlyClient: false, presence: { keyCount: 1, missingCount } },
+    slot,
+    write,
+    asking,
+    crossSlot: false,
+    shardedPubSub: false,
+    isMigrate: false,
+    readonlyClient: false,
+    presence: { keyCount: 1, missingCount },
   });
 }

@@ -3,6 +3,7 @@
 import { SettingsError } from '../settings.ts';
 import { type Arguments, parseArguments, UsageError } from './arguments.ts';
 import { replayTrace, writeTrace } from './deprecated/traces.ts';
+import { tuneEngine } from './engine.ts';
 import { type Context, helpText, playScript, runOne, runSearch, runShrink } from './jobs.ts';
 import { runLostWrites } from './lost-writes.ts';
 import { Output } from './output.ts';
@@ -49,6 +50,7 @@ async function run(context: Context): Promise<boolean> {
   return runOne(context, seed, await runShrink(context, seed, settings), 'none');
 }
 
+tuneEngine();
 const output = new Output();
 try {
   const context = contextOf(output, parseArguments(process.argv.slice(2)));

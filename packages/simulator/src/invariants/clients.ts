@@ -453,14 +453,14 @@ interface Reading {
 function follow(
   { nodes }: World,
   first: SimNode,
-  { stepsMax, ...key }: Reading,
+  { stepsMax, slot, value }: Reading,
 ): { readonly path: readonly SimNode[]; readonly isServed: boolean } {
   const path = [first];
   let asking = false;
   while (path.length <= stepsMax + 1) {
     const node = path[path.length - 1];
     // A read needs no lease, so only the tables and the keys decide.
-    const route = routeAt(node, { ...key, write: false, asking });
+    const route = routeAt(node, { slot, value, write: false, asking });
     if (route.kind !== 'moved' && route.kind !== 'ask') {
       return { path, isServed: route.kind === 'serve' };
     }

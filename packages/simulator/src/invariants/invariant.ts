@@ -97,7 +97,7 @@ export class Monitor {
       if (broken) world.history.tally.excuse(id, `beyond-${broken}`);
       for (const [event, ask] of Object.entries(watch(world))) {
         const checks = this.#checksOf(event);
-        handlers[event] ??= (node, ...details) => judge(checks, node, details);
+        handlers[event] ??= (node, a, b, c) => judge(checks, node, a, b, c);
         if (broken !== undefined) this.#suspended.push({ id, event, ask });
         else this.#arm({ id, event, ask });
       }
@@ -158,13 +158,16 @@ export class Monitor {
   }
 }
 
+/** `a` to `c` are the details of the event. */
 function judge(
   checks: readonly Check[],
   node: SimNode | null,
-  details: readonly unknown[] = [],
+  a?: unknown,
+  b?: unknown,
+  c?: unknown,
 ): void {
   for (const { id, ask } of checks) {
-    const verdict = ask(node, ...details);
+    const verdict = ask(node, a, b, c);
     if (typeof verdict !== 'string') continue;
     if (node === null) throw new InvariantError(id, -1, verdict);
     const state = node.isUp ? (node.isPaused ? ' (paused)' : '') : ' (down)';

@@ -165,7 +165,8 @@ export class ClusterWorld implements RecordedWorld {
   }
 }
 
-type Handler = (...details: unknown[]) => void;
+/** No event has more details. Spreading a list of them for each handler would be slow. */
+type Handler = (a: unknown, b: unknown, c: unknown, d: unknown) => void;
 
 /** An observer that throws ends the run, and does not disturb a server: `failed` gets the error. */
 function tellAll(observers: readonly Observer[], failed: (error: unknown) => void): Tell {
@@ -175,10 +176,10 @@ function tellAll(observers: readonly Observer[], failed: (error: unknown) => voi
     handlers.set(event, those);
     return those;
   };
-  return (event, ...details) => {
+  return (event: keyof Observer, a?: unknown, b?: unknown, c?: unknown, d?: unknown) => {
     const those = handlers.get(event) ?? collect(event);
     try {
-      for (const handle of those) handle(...details);
+      for (const handle of those) handle(a, b, c, d);
     } catch (error) {
       failed(error);
     }

@@ -409,7 +409,7 @@ export interface Observer {
   losingFiles?(node: SimNode): void;
 }
 
-/** Passes an event on to all observers that handle it. */
+/** Passes an event with at most four details on to all observers that handle it. */
 export type Tell = <E extends keyof Observer>(
   event: E,
   ...details: Parameters<Required<Observer>[E]>
