@@ -20,8 +20,6 @@ interface Primary {
 export class RoleChanges {
   readonly #parts: RoleChangesParts;
   readonly #lostSlots: LostSlots;
-  /** Whether this node had its primary's stream until its last promotion. */
-  #wasLinked = false;
   #primary: Primary | null = null;
 
   constructor(parts: RoleChangesParts) {
@@ -59,7 +57,6 @@ export class RoleChanges {
         break;
       case 'promote':
         this.#primary = null;
-        this.#wasLinked = replication.isLinkUp;
         exports.handedOver = SlotSet.EMPTY;
         replication.followNobody();
         break;
@@ -76,8 +73,9 @@ export class RoleChanges {
         processor.resumeWrites('failover');
         break;
       case 'emptyData':
-        // This may be the last copy. The snapshot outlives the keys, so the operator's command need not wait.
-        if (!this.#wasLinked && keyspace.databases.some(({ size }) => size > 0)) {
+        // This may be the last copy, even if the link was up: the primary may just have crashed.
+        // The snapshot outlives the keys, so the operator's command need not wait.
+        if (keyspace.databases.some(({ size }) => size > 0)) {
           this.#lostSlots.save(SlotSet.ALL, () => undefined);
         }
         this.#parts.watcher?.deleting('all');

@@ -313,8 +313,8 @@ export const APPEND_ONLY: readonly Mutant[] = [
       // Otherwise it would step down when the replica asks for data.
       {
         file: 'server/src/copies/copy-guard.ts',
-        find: '(isInTime || cluster.core.withholdsData);',
-        replace: 'isInTime && cluster.core.withholdsData;',
+        find: '(isInTime || core.withholdsData);',
+        replace: 'isInTime && core.withholdsData;',
       },
     ],
     script: 'crash-after-promotion',

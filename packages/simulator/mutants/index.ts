@@ -12,6 +12,7 @@ import { EPOCHS } from './epochs.ts';
 import { BESIDE_EXEMPTIONS } from './exemptions.ts';
 import { FAILURES } from './failures.ts';
 import { LEASE } from './lease.ts';
+import { LOST_WRITES } from './lost-writes.ts';
 import { MEMBERSHIP } from './membership.ts';
 import { MIGRATION } from './migration.ts';
 import { type Mutant, MutantError } from './mutant.ts';
@@ -34,6 +35,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...ELECTIONS,
   ...REPLICATION,
   ...RECOVERY,
+  ...LOST_WRITES,
   ...SERVER,
   ...MIGRATION,
   ...COLLECTIONS,

@@ -16,7 +16,7 @@ export const RECOVERY: readonly Mutant[] = [
     name: 'worse-copy-leads',
     source: 'seen with real processes',
     breaks: 'A primary with an older volume leads again, and its intact replicas copy it.',
-    edits: [{ file: GUARD, find: 'this.#copy = new LoadedCopy(history, ownEpoch);', replace: '' }],
+    edits: [{ file: GUARD, find: "isRestore ? 'restored' : 'loaded'", replace: "'settled'" }],
     options: { ...VOLUMES, judge: 'durable' },
     foundBy: ['V1'],
     seedsMean: 3,
@@ -39,8 +39,8 @@ export const RECOVERY: readonly Mutant[] = [
     edits: [
       {
         file: GUARD,
-        find: '(isInTime || cluster',
-        replace: '((isInTime && copy.isChanged) || cluster',
+        find: '(isInTime || core.withholdsData)',
+        replace: 'core.withholdsData',
       },
     ],
     options: { ...VOLUMES, judge: 'disk' },

@@ -44,7 +44,7 @@ export const REPLICATION: readonly Mutant[] = [
     edits: [
       {
         file: 'replication/src/history.ts',
-        find: 'this.secondOffset = this.offset + 1; this.id = this.#newId();',
+        find: 'this.secondOffset = this.offset + 1; this.#fork(this.#newId());',
         replace: 'this.secondId = NO_ID; this.secondOffset = -1;',
       },
     ],

@@ -258,7 +258,7 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/role-changes.ts',
-        find: 'replication.changeId();',
+        find: 'replication.position.emptied();',
         replace: '',
       },
     ],

@@ -18,6 +18,7 @@ import { auditTenants } from './applications/tenants.ts';
 import { type ClientSetting, drawClients } from './client-settings.ts';
 import { drawDirectives } from './configuration/draws.ts';
 import { SHARED } from './configuration/table.ts';
+import { TracedLog } from './custody/traced-log.ts';
 import { InvariantError } from './invariants/invariant.ts';
 import {
   auditData,
@@ -38,6 +39,7 @@ import type { Fail } from './judge/rules.ts';
 import { SlotModel } from './judge/slot-model.ts';
 import type { Phases } from './phases.ts';
 import { type Story, Timers } from './story.ts';
+import { owns } from './tables.ts';
 import { OperationMaker } from './workload/operation-maker.ts';
 import { SlotKeys } from './workload/slot-keys.ts';
 import { Values } from './workload/values.ts';
@@ -45,6 +47,7 @@ import type { ClusterWorld } from './world/cluster-world.ts';
 import type { Observer, Position, SimNode } from './world/contract.ts';
 
 const PROBE_EVERY_MS = 150;
+const TRACE_EVERY_MS = 250;
 const HURRY_HOPS = 5;
 const PUBLISH_EVERY_MS = 300;
 
@@ -128,6 +131,13 @@ export class ClientRun {
       if (dice.chance(0.3)) probeState(this.#parts, dice);
     });
     repeat(PUBLISH_EVERY_MS, () => publishAll(this.#parts));
+    for (const { keys } of slots) {
+      // In the next slot, because the model knows all keys of this one.
+      const log = new TracedLog(world, keys.slot + 1);
+      repeat(TRACE_EVERY_MS, () => {
+        for (const node of world.nodes) if (node.isUp && owns(node, log.key.slot)) log.append(node);
+      });
+    }
     if (resetEveryMs > 0) repeat(resetEveryMs, () => this.#resetConnection());
   }
 
@@ -148,6 +158,7 @@ export class ClientRun {
     yield* auditData(parts, true);
     for (const cache of this.#caches) yield eventually(parts, 'C15', () => cache.staleEntry());
     yield* auditSubscribers(parts, this.#subscribers);
+    yield* phases.account();
     yield* auditProxy(parts);
     if (parts.world.options.configured) yield* auditTenants(parts);
     for (const subscriber of this.#subscribers) subscriber.isSettled = false;

@@ -2,6 +2,7 @@
 
 import { ClientRun } from './client-run.ts';
 import { forClients } from './client-settings.ts';
+import { CUSTODY_RULES } from './custody/custody.ts';
 import { DiskRun } from './disk-runs/disk-run.ts';
 import { diskFault, forDisk, withDiskRows } from './disk-runs/disk-settings.ts';
 import { DISK_RULES } from './disk-runs/rules.ts';
@@ -58,7 +59,7 @@ export interface JudgedRun {
 
 export const JUDGES: Readonly<Record<Judge | 'join', JudgeEntry>> = {
   nodes: {
-    rules: {},
+    rules: CUSTODY_RULES,
     settings: (drawn, given) => ({ ...drawn, ...given }),
     start: () => ({ audit: (phases) => phases.all() }),
   },

@@ -34,6 +34,7 @@ import { adopt, bringForward, repair } from './operators/repair.ts';
 import { closeSlots } from './operators/resharding.ts';
 import type { Story } from './story.ts';
 import { publishEverywhere } from './workloads.ts';
+import { ClusterWorld } from './world/cluster-world.ts';
 import { type End, NODES_FILE, type SimNode } from './world/contract.ts';
 
 /** Within this time, a node that could not save its table is started a second time. */
@@ -162,9 +163,16 @@ export class Phases {
 
   /** The audit of the judge `nodes`. */
   *all(): Story {
-    for (const phase of [this.converge, this.rest, this.drill, this.endure, this.restart]) {
-      yield* phase.call(this);
-    }
+    const { converge, rest, drill, endure, account, restart } = this;
+    for (const phase of [converge, rest, drill, endure, account, restart]) yield* phase.call(this);
+  }
+
+  /** W1, in a cluster that has healed. A replica may still have to save what it gives up. */
+  *account(): Story {
+    const { world } = this;
+    if (!(world instanceof ClusterWorld)) return;
+    const withinMs = replicationBoundMs(world.options);
+    yield { rule: 'W1', withinMs, ask: () => world.custody.verdict() };
   }
 
   *converge(): Story {

@@ -105,14 +105,12 @@ describe.each([false, true])('with durable writes %s, no file is left by', (isOn
   });
 });
 
-test.each([
-  ['works', []],
-  ['is down', ['3: b,f']],
-])('CLUSTER RESET at a replica whose primary %s', (state, saved) => {
+test.each(['RESET', 'REPLICATE NO ONE'])('CLUSTER %s saves the copy of a replica', (order) => {
   const shards = new Shards();
-  if (state === 'is down') shards.kill(P);
+  // The replica cannot know that its primary is gone.
+  shards.isolate(P);
+  shards.kill(P);
+  expect(shards.ask(R1, `CLUSTER ${order}`)).toBe('OK');
   shards.advance(100);
-  expect(shards.ask(R1, 'CLUSTER RESET')).toBe('OK');
-  shards.advance(100);
-  expect([shards.holds(R1), shards.saved]).toEqual([false, saved]);
+  expect([shards.holds(R1), shards.saved]).toEqual([false, ['3: b,f']]);
 });

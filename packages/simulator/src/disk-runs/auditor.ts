@@ -38,7 +38,7 @@ export class Dossier {
   startedMs = 0;
   /** Syncs that begin before this time end only then. */
   hangsUntilMs = 0;
-  /** What it has loaded, until it has acted as a primary. */
+  /** What it has loaded, until it has taken a write or followed another node. */
   uncompared: ReadonlySet<Write> | null = null;
   /** The start is expected to fail. */
   isDamaged = false;
@@ -131,13 +131,13 @@ export class Auditor implements Observer {
 
   replicationNoticed(node: SimulatedNode, { kind }: ReplicationNotice): void {
     if (kind === 'promoted') this.#promoted(node);
-    else if (kind === 'fullSyncAsked') this.#leading(node);
     else if (kind === 'fullSyncStarted') this.#synchronizing(node, 'full');
     else if (kind === 'partialSyncAccepted') this.#synchronizing(node, 'partial');
   }
 
   streamBegun(node: SimulatedNode): void {
     this.of(node).inherited = null;
+    this.of(node).uncompared = null;
     this.of(node).stream = { sinceMs: this.#world.nowMs, term: this.#termAbove(node) };
   }
 
@@ -275,6 +275,7 @@ export class Auditor implements Observer {
   #synchronizing(replica: SimulatedNode, kind: 'full' | 'partial'): void {
     const dossier = this.of(replica);
     const { followed, wasSettled } = dossier;
+    if (kind === 'full' && replica.source) this.#compare(replica.source as SimulatedNode, replica);
     dossier.followed = undefined;
     if (followed === undefined || followed !== this.#termAbove(replica)) return;
     const hasBacklog = Number(this.#world.options.directives?.['repl-backlog-size']) > 1000;
@@ -338,23 +339,25 @@ export class Auditor implements Observer {
     if (this.#contested.has(book)) write.excuse = 'stale-owner';
   }
 
-  /** A primary takes a write, or replaces the data of a replica. */
+  /** A primary takes a write. It must have waited for the replicas that it could reach. The others save their writes: see W1. */
   #leading(primary: SimulatedNode): void {
-    const has = this.of(primary).uncompared;
-    if (has === null) return;
-    this.of(primary).uncompared = null;
-    const { secondId } = primary.replication.facts(primary.clockMs);
-    for (const replica of this.#runningOthers(primary)) {
-      // A replica of another history cannot be compared.
-      if (isPrimary(replica) || replica.server.replication.historyId !== secondId) continue;
-      const more = this.#writesAt(replica, this.#stayingBooks).find((write) => !has.has(write));
-      if (more === undefined) continue;
-      const { startedMs } = this.of(primary);
-      const isLate = this.of(replica).startedMs > startedMs + SETTLED_MS / 2;
-      if (isLate || this.cutUntilMs > startedMs)
-        this.#world.history.tally.excuse('P9', 'unheard-replica');
-      else this.breach('P9', primary, `leads without ${more}, which node ${replica.index} has`);
+    const { startedMs, uncompared } = this.of(primary);
+    if (uncompared === null) return;
+    for (const replica of this.cutUntilMs > startedMs ? [] : this.#runningOthers(primary)) {
+      if (this.of(replica).startedMs <= startedMs + SETTLED_MS / 2) this.#compare(primary, replica);
     }
+    this.of(primary).uncompared = null;
+  }
+
+  /** Until its first write, a restarted primary must yield to a replica that is ahead, however late that is. */
+  #compare(primary: SimulatedNode, replica: SimulatedNode): void {
+    const has = this.of(primary).uncompared;
+    if (has === null || !primary.isServing || isPrimary(replica)) return;
+    const { secondId } = primary.replication.facts(primary.clockMs);
+    // A replica of another history cannot be compared.
+    if (replica.server.replication.historyId !== secondId) return;
+    const more = this.#writesAt(replica, this.#stayingBooks).find((write) => !has.has(write));
+    if (more) this.breach('P9', primary, `leads without ${more}, which node ${replica.index} has`);
   }
 
   // ---- the end -----------------------------------------------------------------------------------------------------

@@ -57,8 +57,10 @@ export class DiskClient {
     const forms = ['command', 'transaction', 'script'] as const;
     const form = book.movement === 'keyByKey' ? 'command' : this.#dice.pick(forms);
     const write = auditor.newWrite(book, form);
+    const traced = this.#scene.world.custody.trace(book.logKey, write.id, book.database);
     const answer = yield* this.#send(book, book.commandsOf(write.id, form));
     if (answer === null) return false;
+    traced.isAcknowledged = true;
     auditor.promised(write);
     if (this.#isProxied) auditor.count('acknowledged by the proxy');
     if (isConfirmed) yield* this.#confirm(answer, write);

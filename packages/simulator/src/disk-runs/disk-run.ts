@@ -128,6 +128,7 @@ export class DiskRun {
     auditor.audit();
     auditor.isOver = true;
     yield 0;
+    yield* phases.account();
     yield* damageVolume(phases, auditor.books[0].slot);
   }
 

@@ -9,7 +9,7 @@ export const DISK_RULES = {
   P6: 'A crash never keeps a node from starting',
   P7: 'A changed byte in what was synced is refused, and no file is changed',
   P8: 'A restarted replica continues without a full synchronization, and ends equal to its primary',
-  P9: 'A restarted primary neither leads with less than a replica, nor steps down for less',
+  P9: 'A restarted primary neither leads with less than a replica that it reaches, nor steps down for less',
   P10: 'A slot that moves and a manual failover make no write less durable',
   P11: 'Once the disks work again, every slot takes writes',
 } as const;

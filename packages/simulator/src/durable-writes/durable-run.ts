@@ -199,6 +199,7 @@ export class DurableRun {
       );
     });
     this.#judge();
+    yield* phases.account();
     // A member with an older volume lacks writes until the others have noticed that.
     this.#witnesses.clear();
     if (world.options.durable) yield* damageVolume(phases, this.#slots[0]);

@@ -231,6 +231,8 @@ export class Traffic {
     const sentMs = world.nowMs;
     this.waiting.add(waiting);
     if (operation.trace !== undefined) this.#traces.set(operation.trace, [history, sending]);
+    const { trace } = operation;
+    const traced = trace ? world.custody.trace(history.key, Number.parseInt(trace, 10)) : null;
     world.exchanged(null, 'sent', () => `to ${place.host}: ${describe(operation)}`);
     line.send(operation.commands, (replies) => {
       this.waiting.delete(waiting);
@@ -243,6 +245,7 @@ export class Traffic {
       );
       countUp(this.outcomes, history.isJudged ? outcome : 'not promised');
       const isServed = outcome === 'acknowledged' || outcome === 'read';
+      if (traced !== null) traced.isAcknowledged = isServed && !(reply instanceof ReplyError);
       if (isServed && history.type === LOGS) this.#refusals?.crossed(place, sentMs);
       const owner = isServed ? place : redirectionIn(replies ?? [])?.place;
       if (owner === undefined) this.#owners.delete(history.slot);

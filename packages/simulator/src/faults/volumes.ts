@@ -2,16 +2,14 @@
 //
 // Nodes can only compare the copies that they reach, so such a fault amid others could cost writes with no node to blame. Therefore it has
 // two parts. During the faults it only makes backups, which get many histories old. The damage follows in the cluster at rest.
-// The shard has to serve again by itself, with every write, on all its nodes. Exempt are the manual's procedure for a restore, and a copy
-// that can no longer win an election.
+// The shard has to serve again by itself, with every write, on all its nodes. It may go back to a backup only if an operator restores that,
+// or if it works without its best copy for a while. Then W1 demands the later writes in a file.
 
-import { keyForSlot } from '@slotmesh/crc16-slots';
-import { RdbReader } from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
 import { bytesOf } from '../applications/line.ts';
 import { getOrAdd } from '../collections.ts';
+import { TracedLog } from '../custody/traced-log.ts';
 import type { DiskImage } from '../disk/virtual-disk.ts';
-import type { ExemptionName } from '../history/exemptions.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import { convergenceBoundMs, replicationBoundMs } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
@@ -33,10 +31,13 @@ export const VOLUME_RULES = {
 const LATE_TIMEOUTS = 9;
 /** By then every file has the last write and its offset. */
 const SEALED_MS = 2500;
+/** The share of drills with volumes of several ages. */
+const AGES_CHANCE = 0.4;
 
 interface Backup {
   readonly node: SimulatedNode;
   readonly id: string;
+  readonly epoch: number;
   readonly table: DiskImage;
   readonly data: DiskImage;
   readonly appended: DiskImage;
@@ -46,7 +47,14 @@ const BACKUPS = new WeakMap<World, Backup[]>();
 
 function backUp(node: SimulatedNode): Backup {
   const [table, data] = [node.disk.files.image(), node.dataDisk.files.image()];
-  return { node, id: node.id, table, data, appended: node.appendDisk.image() };
+  return {
+    node,
+    id: node.id,
+    epoch: node.topology.currentEpoch,
+    table,
+    data,
+    appended: node.appendDisk.image(),
+  };
 }
 
 export const VOLUME: Fault = fault({
@@ -70,15 +78,17 @@ function restoreData({ node, data, appended }: Backup): void {
   node.appendDisk.restore(appended);
 }
 
+function restoreFolder(backup: Backup, { history }: ClusterWorld): void {
+  restoreData(backup);
+  backup.node.disk.files.restore(backup.table);
+  history.restoredFolders.add(backup.node);
+}
+
 const DAMAGES: Readonly<Record<string, Damage>> = {
   'loses its data': ({ node }) => node.loseDataFile(),
   'gets older data': restoreData,
   'gets much older data': (_recent, earlier) => restoreData(earlier),
-  'gets an older folder': (recent, _earlier, _dice, { history }) => {
-    restoreData(recent);
-    recent.node.disk.files.restore(recent.table);
-    history.restoredFolders.add(recent.node);
-  },
+  'gets an older folder': (recent, _earlier, _dice, world) => restoreFolder(recent, world),
   'gets a shortened file': (recent, _earlier, dice) => {
     const disk = recent.node.appendDisk;
     const manifest = latin1(disk.read('appendonlydir/appendonly.aof.manifest') ?? bytesOf(''));
@@ -105,45 +115,41 @@ export function* damageVolume(phases: Phases, slot: number): Story {
   if (primary === undefined || replicas.length === 0) return;
   phases.enter('drilling');
   yield* new VolumeDrill(world, [primary, ...replicas], slot).play();
-}
-
-/** The length of a string in an RDB file; 0 if it is missing. */
-function lengthIn(file: Uint8Array, key: string): number {
-  const reader = new RdbReader();
-  reader.push(file);
-  for (let event = reader.next(); event !== null; event = reader.next()) {
-    if (event.kind !== 'entry' || event.value.type !== 'string') continue;
-    const { keyBytes, keyStart, keyEnd, value } = event;
-    if (latin1(keyBytes, keyStart, keyEnd) === key) return value.end - value.start;
-  }
-  return 0;
+  yield* phases.account();
 }
 
 class VolumeDrill {
   readonly #world: ClusterWorld;
   readonly #shard: readonly SimulatedNode[];
   readonly #slot: number;
-  readonly #key: string;
+  readonly #log: TracedLog;
   readonly #dice: Dice;
-  /** The length of the value at {@link #key}. */
-  #length = 0;
+  /** The writes that every node of the shard has to get. */
+  #required: readonly number[] = [];
 
   constructor(world: ClusterWorld, shard: readonly SimulatedNode[], slot: number) {
     this.#world = world;
     this.#shard = shard;
     this.#slot = slot;
-    this.#key = `volume{${keyForSlot(slot)}}`;
+    this.#log = new TracedLog(world, slot);
     this.#dice = world.dice('volume');
   }
 
   *play(): Story {
-    const [world, dice] = [this.#world, this.#dice];
+    const world = this.#world;
     // The nodes start with their configured settings, which operators may have changed.
     if (world.options.durable) for (const node of this.#shard) yield* this.#restart(node);
     yield* this.#write();
+    yield* world.dice('volume ages').chance(AGES_CHANCE) ? this.#mixAges() : this.#damageOne();
+    yield this.#eventually(() => this.#gap());
+    yield* this.#write();
+  }
+
+  *#damageOne(): Story {
+    const [world, dice] = [this.#world, this.#dice];
     const victim = dice.chance(0.7) ? this.#primary : dice.pick(this.#shard);
     const recent = backUp(victim);
-    const recentLength = this.#length;
+    const inRecent = this.#required;
     if (dice.chance(0.3)) yield* this.#restart(victim);
     yield* this.#write();
     const backups = (BACKUPS.get(world) ?? []).filter(({ id }) => id === victim.id);
@@ -154,54 +160,78 @@ class VolumeDrill {
     world.note('drill', `${victim.index} ${what}; ${namesOf(others) || 'no others'} restart`);
     const mayRestore =
       OLDER_RDB_FILES.includes(what) && others.length > 0 && this.#takesRestores(victim);
-    const intactOffset = this.#primary.replication.offset;
     const hasCrashed = yield* this.#stop([victim, ...others], dice.chance(0.5));
     damage(recent, earlier, dice, world);
     victim.start();
-    let loadedLength = 0;
     for (const node of others) {
       const delayMs = timeouts(world, dice, 0.01, 0.5);
-      world.after(delayMs + (isLate ? LATE_TIMEOUTS * this.#timeoutMs : 0), () => {
-        if (victim.isServing) loadedLength ||= this.#lengthAt(victim);
-        node.start();
-      });
+      world.after(delayMs + (isLate ? LATE_TIMEOUTS * this.#timeoutMs : 0), () => node.start());
     }
-    if (mayRestore && !hasCrashed)
-      yield* this.#goBack(what === 'gets much older data' ? 0 : recentLength, 'restored-file');
-    const isOvertaken = (): boolean => isLate && this.#isOvertaken(others, intactOffset);
-    yield this.#eventually(() => (isOvertaken() ? null : this.#gap()));
-    if (isOvertaken()) yield* this.#goBack(loadedLength, 'overtaken-copy');
-    yield* this.#write();
+    if (mayRestore && !hasCrashed) this.#required = what === 'gets much older data' ? [] : inRecent;
+  }
+
+  /** All nodes but one come back from backups, each of any age. They return one by one, and work in between. */
+  *#mixAges(): Story {
+    const [world, dice, shard] = [this.#world, this.#dice, this.#shard];
+    const inOldest = this.#required;
+    const ages: Backup[][] = [];
+    for (let left = dice.between(1, 3); left > 0; left--) {
+      ages.push(shard.map(backUp));
+      if (dice.chance(0.5)) yield* this.#changeHistory();
+      yield this.#eventually(() => this.#gap());
+      yield* this.#write();
+    }
+    yield* this.#stop(shard, dice.chance(0.5));
+    const order = dice.sample(shard, shard.length);
+    const intact = dice.chance(0.7) ? order.at(-1) : dice.pick(order);
+    for (const node of order.filter((one) => one !== intact)) {
+      const age = dice.below(ages.length);
+      const backup = ages[age][shard.indexOf(node)];
+      // A node that forgets an epoch breaks an assumption of the cluster's rules.
+      const isWhole = dice.chance(0.5) && backup.epoch === node.topology.currentEpoch;
+      world.note('drill', `${node.index} gets the ${isWhole ? 'folder' : 'data'} of backup ${age}`);
+      if (isWhole) restoreFolder(backup, world);
+      else restoreData(backup);
+    }
+    this.#required = inOldest;
+    for (const node of order) {
+      const isLate = node !== order[0] && dice.chance(node === intact ? 0.8 : 0.3);
+      if (isLate) yield* this.#workIncomplete();
+      node.start();
+      yield timeouts(world, dice, 0.01, 0.5);
+    }
+  }
+
+  /** Some nodes are down, so the shard may refuse each of these steps. */
+  *#workIncomplete(): Story {
+    const dice = this.#dice;
+    yield dice.between(2, LATE_TIMEOUTS) * this.#timeoutMs;
+    for (let left = dice.between(1, 4); left > 0; left--) {
+      if (dice.chance(0.5)) yield* this.#changeHistory();
+      else this.#log.append(this.#primary, dice.below(400));
+      yield timeouts(this.#world, dice, 0.1, 2);
+    }
+  }
+
+  /** A handover or a restart among the nodes that run. */
+  *#changeHistory(): Story {
+    const [world, dice] = [this.#world, this.#dice];
+    const node = dice.pick(this.#shard.filter(({ isUp }) => isUp));
+    if (!isPrimary(node) && dice.chance(0.7)) {
+      world.note('drill', `${node.index} asks for a handover`);
+      node.send([['CLUSTER', 'FAILOVER']]);
+    } else {
+      world.note('drill', `${node.index} restarts`);
+      yield* this.#stop([node], dice.chance(0.3));
+      node.start();
+    }
+    yield this.#timeoutMs;
   }
 
   /** Whether a node takes an older RDB file for an operator's restore, after a clean stop of its shard. */
   #takesRestores(node: SimulatedNode): boolean {
     const isDurable = (node.server.cluster?.durable?.isMember ?? null) !== null;
     return node === this.#primary && !isDurable && this.#world.options.appendfsync === undefined;
-  }
-
-  /** Elections rank by offsets, and keepalives raise that of a replica which has migrated to the shard. An intact copy must be in a file. */
-  #isOvertaken(intact: readonly SimulatedNode[], offset: number): boolean {
-    const isRival = (node: SimulatedNode): boolean =>
-      node.isServing &&
-      !this.#shard.includes(node) &&
-      idOfPrimary(node) === this.#primary.id &&
-      node.replication.offset >= offset;
-    const hasFile = ({ appendDisk }: SimulatedNode): boolean =>
-      [...appendDisk.image()].some(
-        ([path, bytes]) =>
-          path.includes('.set-aside-') && lengthIn(bytes, this.#key) >= this.#length,
-      );
-    return this.#world.nodes.some(isRival) && intact.some(hasFile);
-  }
-
-  /** The shard may go back to the backup, which has at least this length, and no further. */
-  *#goBack(lengthMin: number, exemption: ExemptionName): Story {
-    const acknowledged = this.#length;
-    this.#length = lengthMin;
-    yield this.#eventually(() => this.#gap());
-    this.#length = this.#lengthAt(this.#primary);
-    if (this.#length < acknowledged) this.#world.history.tally.excuse('V1', exemption);
   }
 
   get #timeoutMs(): number {
@@ -234,20 +264,17 @@ class VolumeDrill {
     yield this.#eventually(() => this.#gap());
   }
 
-  /** Makes the value longer, and waits until all files have that. SETRANGE can be repeated. */
+  /** Writes, and waits until all files have that. */
   *#write(): Story {
-    const length = this.#length + this.#dice.between(1, 200);
-    const value = 'v'.repeat(length - this.#length);
-    const command = ['SETRANGE', this.#key, `${this.#length}`, value];
-    let isAcknowledged = false;
+    const { acknowledged } = this.#log;
+    const count = acknowledged.length;
+    const padding = this.#dice.between(1, 200);
     yield this.#eventually(() => {
-      if (isAcknowledged) return null;
-      this.#primary.send([command], (reply) => {
-        isAcknowledged ||= reply === length;
-      });
+      if (acknowledged.length > count) return null;
+      this.#log.append(this.#primary, padding);
       return `node ${this.#primary.index} takes no write`;
     });
-    this.#length = length;
+    this.#required = [...this.#required, ...acknowledged.slice(count)];
     yield this.#eventually(() => this.#gap());
     if (this.#world.options.appendfsync === undefined) {
       for (const node of this.#shard) yield (resume) => node.saveData(resume);
@@ -256,7 +283,7 @@ class VolumeDrill {
     yield this.#eventually(() => this.#gap());
   }
 
-  /** Why the shard is not whole: each node follows the one primary, is a member, and has the value. */
+  /** Why the shard is not whole: each node follows the one primary, is a member, and has the required writes. */
   #gap(): Verdict {
     for (const node of this.#shard) {
       if (!node.isServing) return `node ${node.index} does not run`;
@@ -266,16 +293,11 @@ class VolumeDrill {
       if (!isLinked || durable?.isMember === false || memberCount < this.#shard.length) {
         return `node ${node.index} has not joined its shard`;
       }
-      const length = this.#lengthAt(node);
-      if (length < this.#length) return `node ${node.index} has ${length} of ${this.#length} bytes`;
+      const marks = this.#log.key.marksAt(node.server);
+      const missing = this.#required.find((mark) => !marks.has(mark));
+      if (missing !== undefined) return `node ${node.index} lacks write ${missing}`;
     }
     return null;
-  }
-
-  #lengthAt(node: SimulatedNode): number {
-    const [database] = node.server.keyspace.databases;
-    const isFound = database.find(this.#slot, bytesOf(this.#key), 0, this.#key.length, 0);
-    return isFound ? database.foundEnd - database.foundStart : 0;
   }
 
   #eventually(ask: () => Verdict): Wait {

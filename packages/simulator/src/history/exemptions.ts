@@ -37,12 +37,9 @@ export const EXCUSED_RULES = {
   'stale-owner': 'P10',
   'failing-disk': 'P6',
   'unsettled-replica': 'P8',
-  'unheard-replica': 'P9',
   'stray-keys': 'Q9',
   'split-shard': 'N1',
   'unknown-mode': 'N1',
-  'restored-file': 'V1',
-  'overtaken-copy': 'V1',
 } as const;
 
 export type ExemptionName = keyof typeof EXCUSED_RULES;

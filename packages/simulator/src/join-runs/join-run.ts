@@ -142,6 +142,7 @@ export class JoinRun {
     this.#clients.stop();
     yield* this.#readWitnesses();
     yield* this.#judgeClients();
+    yield* phases.account();
   }
 
   /** All that is done from outside: the automation is resumed, and there are enough pods. */

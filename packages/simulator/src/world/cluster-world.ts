@@ -1,6 +1,7 @@
 // A simulated cluster: the nodes, the network between them, virtual time, and the history.
 
 import { VirtualTime } from '@slotmesh/memory-host';
+import { Custody } from '../custody/custody.ts';
 import { RunHash } from '../hash.ts';
 import { History, type RecordedWorld } from '../history/history.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
@@ -28,6 +29,8 @@ export class ClusterWorld implements RecordedWorld {
   readonly strangers: SimulatedNode[] = [];
   readonly network: SimulatedNetwork;
   readonly history: History;
+  /** @internal */
+  readonly custody: Custody = new Custody(this);
   readonly time: VirtualTime = new VirtualTime();
   /** The generations in the secret file of a new node. */
   secrets: readonly number[];
@@ -51,6 +54,7 @@ export class ClusterWorld implements RecordedWorld {
     this.network = new SimulatedNetwork({ time, dice: this.dice('network'), codec, delay });
     const failed = (error: unknown): void => this.fail(error);
     if (!options.standalone) this.observe(...this.history.observers(keepsLeases));
+    this.observe(this.custody);
     this.#surroundings = {
       ...{ options, time, codec, failed, network: this.network, hash },
       tell: tellAll(this.#observers, failed),

@@ -97,6 +97,7 @@ export function watchNode(
         const those = slots === 'all' ? slots : slots.filter(isUsed);
         if (those.length > 0) tell('deleting', node, those);
       },
+      lostWritesCounted: () => tell('lossCounted', node),
       emptied: () => tell('dataReplaced', node, null),
       loaded: () => tell('dataReplaced', node, node.position),
     },

@@ -117,19 +117,19 @@ export const SPARE = 'spare';
 /** `tag` is the hash tag of the slot. */
 export class SlotCollection {
   readonly #type: CollectionType;
-  readonly #key: string;
+  readonly key: string;
   readonly #spare: string;
 
   constructor(slot: number, tag: string) {
     this.#type = TYPES[slot % TYPES.length];
-    this.#key = `${COLLECTION}{${tag}}`;
+    this.key = `${COLLECTION}{${tag}}`;
     this.#spare = `${SPARE}{${tag}}`;
   }
 
   add(number: number): readonly Command[] {
-    const commands = this.#type.add(this.#key, elementOf(number), number);
+    const commands = this.#type.add(this.key, elementOf(number), number);
     const isCopied = number % ELEMENTS_PER_COPY === 0;
-    return isCopied ? [...commands, ['COPY', this.#key, this.#spare, 'REPLACE']] : commands;
+    return isCopied ? [...commands, ['COPY', this.key, this.#spare, 'REPLACE']] : commands;
   }
 
   /** Whether {@link remove} works. Only {@link take} removes the entries of streams. */
@@ -139,12 +139,12 @@ export class SlotCollection {
 
   remove(number: number): readonly Command[] {
     const { remove } = this.#type;
-    return remove === undefined ? [] : [remove(this.#key, elementOf(number))];
+    return remove === undefined ? [] : [remove(this.key, elementOf(number))];
   }
 
   /** Takes some elements or all. `choice` selects how. */
   take(choice: number): readonly Command[] {
-    const [key, spare] = [this.#key, this.#spare];
+    const [key, spare] = [this.key, this.#spare];
     const read = this.#type.read(key);
     const ways: (readonly Command[])[] = [
       [read, ['DEL', key]],

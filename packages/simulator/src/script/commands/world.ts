@@ -2,7 +2,9 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
+import { InvariantError } from '../../invariants/invariant.ts';
 import { routeAt } from '../../tables.ts';
+import { ClusterWorld } from '../../world/cluster-world.ts';
 import type { Change, ClientRequest, SimNode } from '../../world/contract.ts';
 import { CONDITION, healthOf } from '../conditions.ts';
 import {
@@ -145,8 +147,10 @@ export const OBSERVING_COMMANDS: Commands = {
     return rows.map(([name, line]) => `  ${name.padEnd(8)}${line}`.trimEnd());
   }),
 
-  audit: command([], ({ monitor }) => {
+  audit: command([], ({ monitor, world }) => {
     monitor.atRest();
+    const verdict = world instanceof ClusterWorld ? world.custody.verdict() : null;
+    if (verdict !== null) throw new InvariantError('W1', -1, verdict);
   }),
 
   write: command([text('KEY'), NODE, optional(WAITED, {})], (stage, key, who, wait) => {
