@@ -16,6 +16,7 @@ import {
   checkInvariants,
   type LinkId,
   NO_NODE,
+  type NodeAddress,
   type NodeIndex,
   StatusBit,
   type Topology,
@@ -55,6 +56,8 @@ export interface ClusterCoreParts {
   readonly shareEntry?: ShareEntry;
   /** Messages do not wait for saves: see `GossipParts`. */
   readonly savesInBackground?: boolean;
+  /** See `GossipParts`. */
+  readonly savedAddress?: NodeAddress | undefined;
   /** Source of secret tokens. It must be unpredictable in a real node. Default: `random`. */
   readonly secrets?: Random;
 }

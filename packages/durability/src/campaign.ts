@@ -10,6 +10,7 @@ import type { Context } from './context.ts';
 import type { Register } from './contract.ts';
 import { RETRY_MS } from './limits.ts';
 import {
+  entryOf,
   hasQuorum,
   isNewer,
   keepersOf,
@@ -83,7 +84,7 @@ export class Campaign {
     if (!promises.has(self.node)) return null;
     const record = recoverable(chosen, promises).find((one) => qualifies(one, self));
     if (record === undefined) return null;
-    const members = record.phase === 'starting' ? [self] : record.members;
+    const members = record.phase === 'starting' ? [entryOf(self)] : record.members;
     return { ...record, term: this.#term, leader: self.node, members };
   }
 

@@ -22,7 +22,7 @@ import { Lag } from './lag.ts';
 import { Leader } from './leader.ts';
 import { OPINION_MS, PROBE_MS, RETRY_MS } from './limits.ts';
 import type { Moves } from './moves.ts';
-import { hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
+import { entryOf, hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
 import { Registers } from './registers.ts';
 import { Resignation } from './resignation.ts';
 import { SlotGuard } from './slot-guard.ts';
@@ -328,7 +328,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       version: 0,
       leader: self.node,
       phase: record?.phase ?? 'starting',
-      members: [self],
+      members: [entryOf(self)],
       keepers: chooseKeepers(facts, replicas, []),
       formerKeepers: [],
     });
@@ -431,6 +431,11 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   /** The replicas that this leader waits for. */
   get awaited(): Member[] {
     return this.#leader?.followers.awaited ?? [];
+  }
+
+  /** Whether the next acknowledgement may let this leader change the members. @internal */
+  get hasNewcomers(): boolean {
+    return this.#leader?.followers.hasNewcomers ?? false;
   }
 
   /** An outsider must not stand for election, and as a primary it has to step down. Null while the mode is off. */

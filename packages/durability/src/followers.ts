@@ -2,6 +2,8 @@
 //
 // A replica joins in three steps. It keeps up with the marks. The leader begins to wait for it. It acknowledges all that was in the
 // stream at that moment. From then on it has every write that was or will be released, so it may be proposed as a member.
+//
+// A member that has restarted joins again under its new data id, and takes the place of the former one.
 
 import type { Context } from './context.ts';
 import { Lag } from './lag.ts';
@@ -57,7 +59,26 @@ export class Followers {
 
   onAck(member: Member, offset: number): void {
     const follower = this.#find(member);
+    if (follower.offset < 0) this.#onFirstAck(follower);
     follower.offset = Math.max(follower.offset, offset);
+  }
+
+  /** One copy of a node joins at a time. If replies wait for a former one, it need not show first that it keeps up. */
+  #onFirstAck(follower: Follower): void {
+    if (this.#members.includes(follower)) return;
+    const isFormer = (one: Follower) =>
+      one !== follower && one.member.node === follower.member.node;
+    this.#all = this.#all.filter((one) => !isFormer(one) || this.#members.includes(one));
+    if (this.#members.some(isFormer) && !this.#context.facts.isStreamHeld())
+      this.#beginJoin(follower);
+    this.#updateAwaited();
+  }
+
+  #beginJoin(follower: Follower): void {
+    const { facts } = this.#context;
+    if (!facts.replicas().includes(follower.member.node)) return;
+    follower.joinOffset = facts.offset();
+    this.#context.push({ kind: 'mark' });
   }
 
   setMembers(members: readonly Member[]): void {
@@ -83,9 +104,7 @@ export class Followers {
       const keepsUp = follower.lag.ms <= options.memberTimeoutMs / 2;
       const hasReached = follower.lag.tick(follower.offset, facts.markOffset(), elapsedMs);
       if (!hasReached || !keepsUp || this.#awaited.includes(follower)) continue;
-      if (!facts.replicas().includes(follower.member.node)) continue;
-      follower.joinOffset = facts.offset();
-      this.#context.push({ kind: 'mark' });
+      this.#beginJoin(follower);
     }
     this.#all = this.#all.filter((one) => this.#members.includes(one) || !this.isLate(one.member));
     this.#updateAwaited();

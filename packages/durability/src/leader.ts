@@ -11,9 +11,11 @@ import { chooseKeepers } from './keeper-choice.ts';
 import { FIRST_WAIT_FACTOR, PROBE_MS, RETRY_MS } from './limits.ts';
 import { Moves } from './moves.ts';
 import {
+  entryOf,
   hasMember,
   hasQuorum,
   isNewer,
+  isSameMember,
   keepersOf,
   type Member,
   type ShardRecord,
@@ -42,6 +44,8 @@ export class Leader {
   #probedMs: Millis = Number.NEGATIVE_INFINITY;
   /** This record has the best keepers. The choice looks at all nodes, so it is repeated only after a tick or an answer. */
   #wellKept: ShardRecord | null = null;
+  /** The record lists this node under a former data id, which another process may hold too. */
+  #hasFormerId = false;
 
   constructor(context: Context, first: ShardRecord) {
     this.#context = context;
@@ -55,7 +59,7 @@ export class Leader {
 
   /** Replies that depend on no later offset may leave. -1: none may. */
   get safeOffset(): number {
-    return this.record === null || this.#lacksReplicas(this.record)
+    return this.record === null || this.#hasFormerId || this.#lacksReplicas(this.record)
       ? -1
       : this.followers.safeOffset;
   }
@@ -63,7 +67,7 @@ export class Leader {
   get stall(): Stall | null {
     const { record, proposal, followers } = this;
     const { lagging } = followers;
-    if (proposal !== null && (record === null || lagging.length > 0)) {
+    if (proposal !== null && (record === null || this.#hasFormerId || lagging.length > 0)) {
       const nodes = keepersOf(proposal).filter((node) => !this.#hasAccepted(node, proposal));
       return { cause: 'keepers', nodes };
     }
@@ -83,7 +87,15 @@ export class Leader {
     this.#wellKept = null;
     this.#rollCall.onAnswer(from);
     if (answer.promisedTerm > this.term) this.isDeposed = true;
-    if (answer.accepted.term === this.term) this.#answers.set(from, answer);
+    if (answer.accepted.term !== this.term) return;
+    if (this.#isOfOtherProcess(answer.accepted)) this.isDeposed = true;
+    else this.#answers.set(from, answer);
+  }
+
+  /** Keepers promise a term to a node id, so a process on a copy of this node's files may have used this term. */
+  #isOfOtherProcess(accepted: ShardRecord): boolean {
+    const newest = this.proposal ?? this.record ?? this.#first;
+    return !isNewer(newest, accepted) && !hasMember(accepted, this.#context.facts.self());
   }
 
   tick(elapsedMs: number): void {
@@ -101,6 +113,8 @@ export class Leader {
   advance(chosen: ShardRecord): void {
     if (this.proposal !== null && this.#isChosen(this.proposal)) this.#choose(this.proposal);
     const { record } = this;
+    const self = this.#context.facts.self();
+    this.#hasFormerId = record !== null && !record.members.some((one) => isSameMember(one, self));
     if (record?.phase === 'off') return;
     if (record !== null && this.proposal === null && mayLead(this.#context, record)) {
       const change = this.#changeOf(record);
@@ -235,7 +249,12 @@ export class Leader {
     const needed = Math.max(0, this.#context.options.replicasMin - kept.length);
     // It is not known which of them comes back first.
     const waitedFor = needed > 0 ? late : [];
-    return [...record.members.filter(({ node }) => node === record.leader), ...kept, ...waitedFor];
+    // A crash must not lose the id that the record lists, so the id is saved first.
+    const own =
+      this.#hasFormerId && facts.mayAcknowledge()
+        ? [entryOf(facts.self())]
+        : record.members.filter(({ node }) => node === record.leader);
+    return [...own, ...kept, ...waitedFor];
   }
 
   /** The nodes that keep a shard from starting. One that does not know the record would serve the slots without asking. */

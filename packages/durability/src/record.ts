@@ -6,6 +6,8 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 export interface Member {
   readonly node: string;
   readonly dataId: string;
+  /** Only where a node describes itself: the ids that its data had before. It may lead under them, but confirms nothing under them. */
+  readonly formerIds?: readonly string[];
 }
 
 /** `starting`: not all nodes of the shard know the record yet, so nothing is promised and any primary may lead. */
@@ -60,7 +62,15 @@ export function isSameMember(a: Member, b: Member): boolean {
 }
 
 export function hasMember({ members }: ShardRecord, member: Member): boolean {
-  return members.some((one) => isSameMember(one, member));
+  return members.some(
+    ({ node, dataId }) =>
+      node === member.node && (dataId === member.dataId || member.formerIds?.includes(dataId)),
+  );
+}
+
+/** A copy as a record lists it. */
+export function entryOf({ node, dataId }: Member): Member {
+  return { node, dataId };
 }
 
 /** Whether the record allows this copy of the data to lead. */

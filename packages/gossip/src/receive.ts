@@ -10,7 +10,7 @@ import {
   type PingMessage,
 } from '@slotmesh/cluster-bus';
 import { unreachable } from '@slotmesh/machine';
-import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
+import { type LinkId, NO_LINK, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import {
   announcedAddress,
   learnOwnHost,
@@ -159,7 +159,10 @@ function receiveUnproven(
   const address = announcedAddress(context, link, message.header);
   const isElsewhere = !samePlace(address, context.topology.addressOf(sender));
   if (isElsewhere && address.host !== '') noteClaim(context, sender, address);
-  const more = isElsewhere ? [knownAddressEntry(context, sender)] : [];
+  // A copy of the member's machine may announce the member's host.
+  const isSecond =
+    context.topology.inboundLink(sender) !== NO_LINK && !comesFromNode(context, link, sender);
+  const more = isElsewhere || isSecond ? [knownAddressEntry(context, sender)] : [];
   sendPing(context, link, 'pong', more, message.header);
   learnOwnHost(context, link, message.kind === 'meet', false);
 }

@@ -3,7 +3,7 @@
 
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import { moveNode } from './addresses/address.ts';
+import { isPresent, relocate } from './addresses/relocation.ts';
 import { noteHealth, repeatFail, reportCount } from './failure.ts';
 import { onEntryOfSender } from './links/link-proof.ts';
 import { isWarning, onWarning } from './links/warnings.ts';
@@ -51,7 +51,7 @@ function mergeEntry(
   if (topology.pingSentMs(node) === 0) mergePongTime(context, node, entry);
   if (mayHaveMoved(context, node, entry) && hasAddress(entry)) {
     const { host, port, altPort, busPort } = entry;
-    moveNode(context, node, { host, port, altPort, busPort });
+    relocate(context, node, { host, port, altPort, busPort });
   }
 }
 
@@ -84,7 +84,8 @@ function mergePongTime(context: GossipContext, node: NodeIndex, entry: GossipEnt
 function mayHaveMoved(context: GossipContext, node: NodeIndex, entry: GossipEntry): boolean {
   const { topology } = context;
   if (entry.pongReceivedS === 0) return false;
-  if (topology.isPfail(node) || topology.isFail(node)) return true;
+  if (topology.isPfail(node)) return true;
+  if (topology.isFail(node)) return !isPresent(context, node);
   if (!topology.hasStatus(node, StatusBit.noAddress)) return false;
   // Other nodes may still have the address that this node found to be wrong.
   return entry.pongReceivedS * 1000 > topology.pingSentMs(node);

@@ -16,6 +16,7 @@ export function checkConf(conf: NodesConf): void {
   checkNumber(conf.currentEpoch, 'currentEpoch');
   checkNumber(conf.lastVoteEpoch ?? 0, 'lastVoteEpoch');
   for (const handover of conf.handovers ?? []) checkHandover(handover);
+  if (conf.laterDataIds !== undefined) checkDataIds(conf.laterDataIds);
   if (conf.durable !== undefined) checkDurable(conf.durable);
   if (conf.stoppedAt !== undefined) checkStop(conf.stoppedAt);
   if (conf.starts !== undefined) checkStarts(conf.starts);
@@ -23,6 +24,10 @@ export function checkConf(conf: NodesConf): void {
   if (conf.cluster !== undefined) checkCluster(conf.cluster);
   checkNumber(conf.singleShard ?? 0, 'singleShard');
   checkNodes(conf.nodes);
+}
+
+export function checkDataIds(word: string, line = 0): string {
+  return checkWord(word, /^[0-9a-f]{16}(,[0-9a-f]{16})*$/, 'the data ids are', line);
 }
 
 /** A blank or a quote would make other servers refuse the line. */

@@ -33,6 +33,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   if (conf.lastVoteEpoch !== null) fields.push(VARS.lastVoteEpoch, conf.lastVoteEpoch);
   if (conf.wasReset) fields.push(VARS.wasReset, 1);
   if (conf.handovers?.length) fields.push(VARS.handovers, formatHandovers(conf.handovers));
+  if (conf.laterDataIds !== undefined) fields.push(VARS.laterDataIds, conf.laterDataIds);
   if (conf.durable !== undefined) fields.push(VARS.durable, conf.durable);
   if (conf.stoppedAt !== undefined) fields.push(VARS.stoppedAt, conf.stoppedAt);
   if (conf.starts !== undefined) fields.push(VARS.starts, conf.starts);

@@ -39,6 +39,7 @@
  * have taken. After a start the node serves them only when that is settled.
  *
  * The pair `slotmesh-durable` (`durable`) has the records of shards with durable writes, and this node's promises as their keeper.
+ * `slotmesh-data-ids` (`laterDataIds`) has the data ids that the node has drawn since the one in that pair.
  *
  * The pair `slotmesh-cluster` (`cluster`) has the id and the wanted shape of a cluster that runs itself.
  * The pair `slotmesh-single-shard` (`singleShard`) counts the switches of that mode.

@@ -18,6 +18,7 @@ export interface NodesConfJson {
   readonly lastVoteEpoch: number | null;
   readonly wasReset?: boolean;
   readonly handovers?: readonly { readonly targetId: string; readonly slots: string }[];
+  readonly laterDataIds?: string;
   readonly durable?: string;
   readonly stoppedAt?: string;
   readonly starts?: string;
@@ -38,6 +39,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     lastVoteEpoch,
     ...(wasReset && { wasReset }),
     ...(handovers && { handovers }),
+    ...(conf.laterDataIds && { laterDataIds: conf.laterDataIds }),
     ...(durable && { durable }),
     ...(stoppedAt && { stoppedAt }),
     ...(starts && { starts }),
@@ -60,6 +62,9 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     ...(fields.has('wasReset') && { wasReset: flag(fields.get('wasReset'), 'wasReset') }),
     ...(fields.has('handovers') && {
       handovers: list(handover)(fields.get('handovers'), 'handovers'),
+    }),
+    ...(fields.has('laterDataIds') && {
+      laterDataIds: text(fields.get('laterDataIds'), 'laterDataIds'),
     }),
     ...(fields.has('durable') && { durable: text(fields.get('durable'), 'durable') }),
     ...(fields.has('stoppedAt') && { stoppedAt: text(fields.get('stoppedAt'), 'stoppedAt') }),

@@ -18,6 +18,8 @@ export interface NodesConf {
   readonly wasReset?: boolean;
   /** Slots that the target of an atomic migration may have taken. Missing: none. */
   readonly handovers?: readonly Handover[];
+  /** The data ids that the node has drawn since the one in {@link durable}, with commas between them. Missing: none. */
+  readonly laterDataIds?: string;
   /** What the node stores about shards with durable writes, as one word that the server reads. Missing: nothing. */
   readonly durable?: string;
   /** The replication position at which a primary was stopped in good order, as one word that the server reads. Missing: it was not. */

@@ -2,7 +2,14 @@
 // those of Redis and Valkey do not. Format: nodes.conf of Redis 3.0 to 8 and Valkey 7.2 to 9.
 
 import { wrongType } from '@slotmesh/crc16-slots/internal';
-import { checkCluster, checkDurable, checkNodes, checkStarts, checkStop } from './check.ts';
+import {
+  checkCluster,
+  checkDataIds,
+  checkDurable,
+  checkNodes,
+  checkStarts,
+  checkStop,
+} from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';
 import { readHandovers } from './handovers.ts';
@@ -22,6 +29,7 @@ export const VARS = {
   lastVoteEpoch: 'lastVoteEpoch',
   wasReset: 'slotmesh-reset',
   handovers: 'slotmesh-handovers',
+  laterDataIds: 'slotmesh-data-ids',
   durable: 'slotmesh-durable',
   stoppedAt: 'slotmesh-stopped',
   starts: 'slotmesh-starts',
@@ -165,6 +173,7 @@ export function readVars(
   const lastVoteEpoch = readEpoch(vars, VARS.lastVoteEpoch, line);
   const wasReset = vars.get(VARS.wasReset) === '1';
   const handovers = vars.get(VARS.handovers);
+  const dataIds = vars.get(VARS.laterDataIds);
   const durable = vars.get(VARS.durable);
   const stoppedAt = vars.get(VARS.stoppedAt);
   const starts = vars.get(VARS.starts);
@@ -176,6 +185,7 @@ export function readVars(
     lastVoteEpoch,
     ...(wasReset && { wasReset }),
     ...(handovers !== undefined && { handovers: readHandovers(handovers, line) }),
+    ...(dataIds !== undefined && { laterDataIds: checkDataIds(dataIds, line) }),
     ...(durable !== undefined && { durable: checkDurable(durable, line) }),
     ...(stoppedAt !== undefined && { stoppedAt: checkStop(stoppedAt, line) }),
     ...(starts !== undefined && { starts: checkStarts(starts, line) }),

@@ -383,7 +383,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   }
 
   /** What a client has announced by REPLCONF, also before its PSYNC. @internal */
-  announcementOf(client: number): Pick<Replica, 'nodeId' | 'host' | 'listeningPort'> | undefined {
+  announcementOf(
+    client: number,
+  ):
+    | Pick<Replica, 'nodeId' | 'host' | 'remoteHost' | 'listeningPort' | 'state' | 'ackMs'>
+    | undefined {
     return this.#side.table.find(client);
   }
 

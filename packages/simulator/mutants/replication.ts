@@ -62,6 +62,11 @@ export const REPLICATION: readonly Mutant[] = [
         find: 'if (!isKnown) count++;',
         replace: 'count++;',
       },
+      {
+        file: 'server/src/replication/replica-identities.ts',
+        find: 'holder.transport.close();',
+        replace: '',
+      },
     ],
     options: REPLICATED,
     foundBy: ['C4'],

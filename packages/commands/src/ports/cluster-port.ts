@@ -84,6 +84,11 @@ export interface ClusterPort {
   mayWrite?(): boolean;
   /** The same for statistics. Null or missing: this node has no slots. */
   readonly holdsLease?: boolean | null;
+  /** Another process with this node's id, and whether this one serves nothing because of it. @internal */
+  readonly duplicate?: {
+    readonly address: { readonly host: string; readonly port: number };
+    readonly standsAside: boolean;
+  } | null;
   /** A command has kept the process busy for this many milliseconds. That was no stall. */
   worked?(ms: number): void;
   /** Whether this node remains the only writer of its slots for the given time. */

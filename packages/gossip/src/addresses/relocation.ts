@@ -8,7 +8,7 @@ import { type NodeAddress, type NodeIndex, StatusBit } from '@slotmesh/topology'
 import { noteMove } from '../messages/sightings.ts';
 import type { GossipContext } from '../state/context.ts';
 import { RELOCATION_DIVISOR } from '../state/limits.ts';
-import { moveNode } from './address.ts';
+import { moveNode, samePlace } from './address.ts';
 
 /** Remembers an unproven claim that a member has moved to `address`. */
 export function noteClaim(context: GossipContext, node: NodeIndex, address: NodeAddress): void {
@@ -17,19 +17,32 @@ export function noteClaim(context: GossipContext, node: NodeIndex, address: Node
 
 /** Moves members to their claimed addresses if they do not answer at the known ones any more. */
 export function followClaims(context: GossipContext): void {
-  const { topology, sightings, options, proofs, nowMs } = context;
+  const { sightings, options, nowMs } = context;
   for (const [node, { address, sinceMs, isClaimed }] of sightings) {
     if (nowMs - sinceMs > options.nodeTimeoutMs) sightings.delete(node);
     else if (isClaimed && isGone(context, node)) {
-      const former = topology.addressOf(node);
       sightings.delete(node);
-      // The tokens were given to the process at the former address.
-      proofs.forget(node);
-      context.dropInboundLink(node);
-      noteMove(context, node, former);
-      moveNode(context, node, address);
+      relocate(context, node, address);
     }
   }
+}
+
+/** Gives a member's id to the process at `address`. The process at the former address cannot speak for the member any more. */
+export function relocate(context: GossipContext, node: NodeIndex, address: NodeAddress): void {
+  const former = context.topology.addressOf(node);
+  if (!samePlace(former, address)) {
+    context.proofs.forget(node);
+    context.dropInboundLink(node);
+    // Gossip may be older than the member's own claim.
+    if (!context.sightings.get(node)?.isClaimed) noteMove(context, node, former);
+  }
+  moveNode(context, node, address);
+}
+
+/** Whether a member answers at its known address. */
+export function isPresent(context: GossipContext, node: NodeIndex): boolean {
+  const link = context.topology.outboundLink(node);
+  return context.links.isUp(link) && context.links.answerCount(link) > 0 && !isGone(context, node);
 }
 
 /** Whether a member has no known address, or has not answered there for a while. */

@@ -15,19 +15,24 @@
 //
 // An answer is valid for two node timeouts and is requested again every half node timeout.
 //
-// The process that started later stands aside, but only if a voter confirms the other one's
-// address. Otherwise any stranger could take a primary out of service by answering. A process that
-// was paused for longer than a node timeout counts as started when it continues.
+// The id belongs to the process at whose address most witnesses know it (id-witnesses.ts). Without
+// such a majority, the process that started later stands aside, but only if a witness confirms the
+// other one's address. Otherwise any stranger could take a primary out of service by answering. A
+// process that was paused for longer than a node timeout counts as started when it continues.
+//
+// A process takes the id again when the other one is gone, unless its nodes.conf was written at the
+// other one's address. Such a copy lacks the writes, votes and promises of its original.
 
 import type { GossipEntry, PingMessage } from '@slotmesh/cluster-bus';
 import type { LinkId, NodeAddress, NodeIndex } from '@slotmesh/topology';
-import { announcedAddress, sameAddress } from '../addresses/address.ts';
+import { announcedAddress, sameAddress, samePlace } from '../addresses/address.ts';
 import { identity, isFromThisProcess } from '../messages/process-identity.ts';
 import { saysKnownAddress } from '../messages/sightings.ts';
 import type { GossipContext } from '../state/context.ts';
 import type { Suspect } from '../state/duplicates.ts';
 import { DUPLICATE_VALIDITY_MULTIPLIER, SUSPECTS_MAX } from '../state/limits.ts';
 import { probeForDuplicate } from './handshake.ts';
+import { holderByWitnesses, isWitness } from './id-witnesses.ts';
 
 /**
  * Handles a gossip entry about this node itself: the sender has seen this node's id at that
@@ -46,14 +51,11 @@ export function onEntryAboutSelf(
   // The entry is for a process that speaks from another address than the known one. This node's own
   // row may still have the address of the process whose files it copied, so it is not compared.
   addSuspect(context, entry);
-  // A member without slots may be a stranger that has just joined.
-  if (!topology.isVoter(sender) && hasOtherVoters(context)) return;
   const suspect = duplicates.suspects.get(keyOf(entry));
-  if (suspect !== undefined) suspect.confirmedMs = nowMs;
-}
-
-function hasOtherVoters({ topology }: GossipContext): boolean {
-  return topology.census.voters > (topology.isVoter(topology.self) ? 1 : 0);
+  if (suspect === undefined || !isWitness(context, sender)) return;
+  // A further witness may decide the question.
+  if (!suspect.confirmedMs.has(sender)) suspect.askedMs = Number.NEGATIVE_INFINITY;
+  suspect.confirmedMs.set(sender, nowMs);
 }
 
 /** Remembers an address at which a duplicate of this node may run. */
@@ -75,7 +77,8 @@ function addSuspect(context: GossipContext, address: NodeAddress): void {
     address: { host, port, altPort, busPort },
     toldMs: nowMs,
     answeredMs: Number.NEGATIVE_INFINITY,
-    confirmedMs: Number.NEGATIVE_INFINITY,
+    confirmedMs: new Map(),
+    token: null,
     askedMs: Number.NEGATIVE_INFINITY,
     isSelf: false,
   });
@@ -92,7 +95,10 @@ function keyOf({ host, busPort }: NodeAddress): string {
 export function onOwnIdPing(context: GossipContext, link: LinkId, message: PingMessage): void {
   const { header, gossip } = message;
   if (gossip.some((entry) => isFromThisProcess(context, entry))) return;
-  addSuspect(context, announcedAddress(context, link, header));
+  const address = announcedAddress(context, link, header);
+  // A copy of this machine may announce this node's host.
+  const isOwn = samePlace(address, context.topology.addressOf(context.topology.self));
+  addSuspect(context, isOwn ? { ...address, host: context.links.remoteHost(link) } : address);
 }
 
 /** Asks at the suspected addresses, and drops suspects that were not confirmed for a long time. */
@@ -101,6 +107,8 @@ export function checkDuplicates(context: GossipContext): void {
   const toldMs = nowMs - options.nodeTimeoutMs;
   const answeredMs = nowMs - options.nodeTimeoutMs * DUPLICATE_VALIDITY_MULTIPLIER;
   if (duplicates.answeredMs !== 0 && duplicates.answeredMs < answeredMs) clearDuplicate(context);
+  // The original has to learn of its copy also after a long absence.
+  if (duplicates.isCopy && duplicates.savedAddress) addSuspect(context, duplicates.savedAddress);
   for (const [key, suspect] of duplicates.suspects) {
     if (suspect.toldMs < toldMs && suspect.answeredMs < answeredMs) duplicates.suspects.delete(key);
     else if (!suspect.isSelf && nowMs - suspect.askedMs >= options.nodeTimeoutMs / 2) {
@@ -113,8 +121,10 @@ export function checkDuplicates(context: GossipContext): void {
 function clearDuplicate(context: GossipContext): void {
   const { duplicates, dirty, nowMs } = context;
   duplicates.answeredMs = 0;
-  if (duplicates.standsAside) {
+  duplicates.isOutvoted = false;
+  if (duplicates.standsAside && !duplicates.isCopy) {
     duplicates.standsAside = false;
+    duplicates.holder = null;
     duplicates.sinceMs = nowMs;
     dirty.state = true;
   }
@@ -139,25 +149,41 @@ export function onOwnIdAnswer(
   }
   const id = topology.idOf(topology.self);
   const entry = entries.find(({ node }) => node === id);
-  const own = identity(context);
   if (suspect === undefined) addSuspect(context, address);
-  else suspect.answeredMs = nowMs;
-  const isNew = duplicates.answeredMs === 0;
-  const isLater =
-    entry === undefined ||
-    own.sinceS > entry.pingSentS ||
-    (own.sinceS === entry.pingSentS && own.token > entry.pongReceivedS);
-  const standsAside = isLater && (duplicates.standsAside || isConfirmed(context, suspect));
+  const token = entry?.pongReceivedS ?? 0;
+  const isNew = duplicates.answeredMs === 0 || (suspect !== undefined && suspect.token !== token);
+  if (suspect !== undefined) Object.assign(suspect, { answeredMs: nowMs, token });
+  // Of three processes, only the one that this one has yielded to can give the id back.
+  if (duplicates.holder !== null && !samePlace(duplicates.holder, address)) return;
+  const standsAside = mustStandAside(context, suspect, entry);
   duplicates.answeredMs = nowMs;
   if (standsAside !== duplicates.standsAside) {
     duplicates.standsAside = standsAside;
     if (!standsAside) duplicates.sinceMs = nowMs;
     dirty.state = true;
   } else if (!isNew) return;
-  context.notice({ kind: 'twinFound', address, standsAside });
+  const { savedAddress } = duplicates;
+  duplicates.isCopy ||=
+    standsAside && savedAddress !== undefined && samePlace(savedAddress, address);
+  duplicates.holder = standsAside ? address : null;
+  const { isCopy } = duplicates;
+  context.notice({ kind: 'twinFound', address, standsAside, ...(isCopy && { isCopy }) });
 }
 
-function isConfirmed({ options, nowMs }: GossipContext, suspect: Suspect | undefined): boolean {
-  if (suspect === undefined) return false;
-  return nowMs - suspect.confirmedMs <= options.nodeTimeoutMs * DUPLICATE_VALIDITY_MULTIPLIER;
+/** `entry`: the identity of the other process. */
+function mustStandAside(
+  context: GossipContext,
+  suspect: Suspect | undefined,
+  entry: GossipEntry | undefined,
+): boolean {
+  const { duplicates } = context;
+  if (duplicates.isCopy) return true;
+  const holder = suspect === undefined ? 'self' : holderByWitnesses(context, suspect);
+  duplicates.isOutvoted = holder === 'other';
+  const own = identity(context);
+  const isLater =
+    entry === undefined ||
+    own.sinceS > entry.pingSentS ||
+    (own.sinceS === entry.pingSentS && own.token > entry.pongReceivedS);
+  return isLater && (duplicates.standsAside || holder !== 'self');
 }

@@ -4,13 +4,14 @@
 import type { GossipEntry } from '@slotmesh/cluster-bus';
 import type { NodeIndex } from '@slotmesh/topology';
 import type { GossipContext } from '../state/context.ts';
+import type { DuplicateIdState } from '../state/duplicates.ts';
 import { addressEntry } from './sightings.ts';
 
 /** Created when the process starts; never saved. */
 export interface Identity {
   /**
-   * Since when the process has been active under its id, in Unix seconds. {@link ASIDE} while it
-   * stands aside.
+   * Since when the process has been active under its id, in Unix seconds. A later value than any
+   * time if it has a weaker claim to the id.
    */
   readonly sinceS: number;
   /** 32 random bits. */
@@ -18,12 +19,18 @@ export interface Identity {
 }
 
 /** Later than any time, so that the other process is the older one. */
-const ASIDE = 0xffff_ffff;
+const OUTVOTED = 0xffff_fffd;
+const ASIDE = 0xffff_fffe;
+const COPY = 0xffff_ffff;
+
+function rankOf({ isCopy, standsAside, isOutvoted, sinceMs }: DuplicateIdState): number {
+  if (standsAside) return isCopy ? COPY : ASIDE;
+  return isOutvoted ? OUTVOTED : Math.floor(sinceMs / 1000);
+}
 
 export function identity({ duplicates, random }: GossipContext): Identity {
   duplicates.token ??= random.uint32();
-  const sinceS = duplicates.standsAside ? ASIDE : Math.floor(duplicates.sinceMs / 1000);
-  return { sinceS, token: duplicates.token };
+  return { sinceS: rankOf(duplicates), token: duplicates.token };
 }
 
 /**

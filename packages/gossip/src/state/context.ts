@@ -122,6 +122,8 @@ export interface GossipParts {
    * messages of a batch wait for its save.
    */
   readonly savesInBackground?: boolean;
+  /** This node's address in the table that it has loaded. If another process with its id holds that address, this one is a copy. */
+  readonly savedAddress?: NodeAddress | undefined;
   /**
    * Source of the tokens that prove links (link-proof.ts). It must be unpredictable in a real node.
    * Default: `random`.
@@ -241,7 +243,7 @@ export class GossipContext {
     this.savedClaim = new SavedClaim(topology, parts.savesInBackground ?? false);
     this.nowMs = nowMs;
     this.withoutMajorityMs = nowMs;
-    this.duplicates = new DuplicateIdState(nowMs);
+    this.duplicates = new DuplicateIdState(nowMs, parts.savedAddress);
     this.proofs = new PeerProofs(parts.secrets ?? random);
     this.refusals = new Refusals(topology);
     this.agreements = new Agreements(topology);

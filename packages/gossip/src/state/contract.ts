@@ -113,7 +113,13 @@ export type GossipNotice =
    * Another process with this node's id answers at that address. `standsAside`: this process serves
    * nothing and is silent on the bus; otherwise the other process is.
    */
-  | { readonly kind: 'twinFound'; readonly address: NodeAddress; readonly standsAside: boolean }
+  | {
+      readonly kind: 'twinFound';
+      readonly address: NodeAddress;
+      readonly standsAside: boolean;
+      /** It does so until it ends. */
+      readonly isCopy?: true;
+    }
   /** The other process has not answered for two node timeouts. */
   | { readonly kind: 'twinGone' }
   | { readonly kind: 'slotsTaken'; readonly by: string; readonly slots: readonly number[] };

@@ -1,7 +1,7 @@
 // What this node knows about other processes with its own id. Data only; the rules are in
 // duplicate-id.ts.
 
-import type { NodeAddress } from '@slotmesh/topology';
+import type { NodeAddress, NodeIndex } from '@slotmesh/topology';
 
 /** An address at which a duplicate of this node may run. */
 export interface Suspect {
@@ -9,8 +9,10 @@ export interface Suspect {
   /** When another node last mentioned the address. */
   toldMs: number;
   answeredMs: number;
-  /** When a voter last confirmed that it knows this node's id at the address. */
-  confirmedMs: number;
+  /** When each witness last confirmed that it knows this node's id at the address. */
+  readonly confirmedMs: Map<NodeIndex, number>;
+  /** Of the process that has answered there last; null if none has. */
+  token: number | null;
   /** When this node last asked there. */
   askedMs: number;
   /** This process itself answered there: it has more than one address. */
@@ -29,10 +31,19 @@ export class DuplicateIdState {
   token: number | null = null;
   /** When a duplicate last answered; 0 = no duplicate is known. */
   answeredMs = 0;
-  /** This process serves nothing, because the other one is older. */
+  /** This process serves nothing, because the other one holds the id. */
   standsAside = false;
+  /** It stands aside for the process that has written its files, and never takes the id. */
+  isCopy = false;
+  /** Most witnesses know the id at another address. */
+  isOutvoted = false;
+  /** Where the process is that it stands aside for. */
+  holder: NodeAddress | null = null;
+  /** See `GossipParts`. */
+  readonly savedAddress: NodeAddress | undefined;
 
-  constructor(nowMs: number) {
+  constructor(nowMs: number, savedAddress?: NodeAddress) {
+    this.savedAddress = savedAddress;
     this.sinceMs = nowMs;
   }
 
@@ -42,6 +53,9 @@ export class DuplicateIdState {
     this.sinceMs = nowMs;
     this.answeredMs = 0;
     this.standsAside = false;
+    this.isCopy = false;
+    this.isOutvoted = false;
+    this.holder = null;
   }
 
   /** Whether there are suspects or duplicates to check. */

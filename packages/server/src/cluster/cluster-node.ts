@@ -43,6 +43,7 @@ import type { Stage, Turn } from '../runtime/turn.ts';
 import { clusterOptions } from './cluster-options.ts';
 import type { CopiesPort } from './copies-port.ts';
 import { Departure } from './departure.ts';
+import { type Duplicate, DuplicateWatch } from './duplicate-watch.ts';
 import { EventFeed } from './event-feed.ts';
 import type { DurableWrites, SelfManagement, SentinelService } from './feature-ports.ts';
 import { Features, MODULE_ID } from './features.ts';
@@ -116,12 +117,14 @@ export class ClusterNode implements ClusterPort, Stage {
   #isClosed = false;
   #hasFailedToSave = false;
   readonly #pace: SavePace;
+  readonly #duplicates: DuplicateWatch;
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts;
     this.runId = parts.runId;
     const { host, config, log, clocks, turn, topology, random, facts, instruments } = parts;
     this.#pace = new SavePace(topology);
+    this.#duplicates = new DuplicateWatch(topology);
     this.#repeats = new RepeatFilter(host.time);
     this.events = new EventFeed(parts.runId, host.time);
     this.features = new Features(topology, parts.guard);
@@ -133,6 +136,7 @@ export class ClusterNode implements ClusterPort, Stage {
       nowMs: clocks.clusterNow(),
       options: { ...clusterOptions(config), electionPolicy: parts.electionPolicy },
       savesInBackground: true,
+      savedAddress: parts.file.loadedAddress,
       ...(instruments.shareEntry !== undefined && { shareEntry: instruments.shareEntry }),
     });
     this.bus = openBus(parts, {
@@ -167,6 +171,7 @@ export class ClusterNode implements ClusterPort, Stage {
         parts.heartbeat.noteEvent();
         instruments.cluster?.noticed(notice);
         this.events.add(notice);
+        this.#duplicates.noticed(notice);
         const [level, line] = wordNotice(notice, namesIn(topology));
         log[level](line);
       },
@@ -412,6 +417,11 @@ export class ClusterNode implements ClusterPort, Stage {
 
   get topology(): Topology {
     return this.core.topology;
+  }
+
+  /** @internal */
+  get duplicate(): Duplicate | null {
+    return this.#duplicates.duplicate;
   }
 
   get endpointType(): EndpointType {

@@ -13,6 +13,8 @@ export interface DurableWrites extends DurablePort {
   /** The rules, to be read only. */
   readonly machine: Durability;
   readonly dataId: string;
+  /** The inherited ids, and then {@link dataId}. @internal */
+  readonly dataIds: readonly string[];
   /** Whether this replica has every acknowledged write. Null while nothing is promised. */
   readonly isMember: boolean | null;
   /** What hands these slots over; undefined while the mode is off. */

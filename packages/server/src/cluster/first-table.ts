@@ -54,6 +54,8 @@ export function firstTable(
     file.loadedSingleShard = conf.singleShard;
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
+    file.loadedAddress = saved.addressOf(self);
+    file.loadedLaterDataIds = conf.laterDataIds?.split(',') ?? [];
     saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });
     log.notice(`Node configuration loaded, I'm ${saved.idOf(self)}`);
     if (EPOCH_MAX - saved.currentEpoch < EPOCHS_LEFT_MIN) warnOfEpochs(saved.currentEpoch, log);

@@ -99,8 +99,11 @@ export function wordNotice(
         `Node ${name(notice.id)} came back and claimed slots of this node, which had replaced it. Keeping them with configEpoch ${notice.configEpoch}`,
       ];
     case 'twinFound': {
+      const until = notice.isCopy
+        ? 'until it is restarted, because it runs on a copy of its files'
+        : 'as long as it answers';
       const what = notice.standsAside
-        ? 'It was there first: this one serves nothing as long as it answers'
+        ? `It was there first: this one serves nothing ${until}`
         : 'This one goes on to serve';
       const line = `Another process with the id of this node answers at ${place(notice.address)}. ${what}`;
       return ['warning', line];

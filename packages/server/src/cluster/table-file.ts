@@ -5,7 +5,7 @@
 
 import type { Random } from '@slotmesh/machine';
 import { formatNodesConf, fromTopology, type NodesConf } from '@slotmesh/nodes-conf';
-import type { Topology } from '@slotmesh/topology';
+import type { NodeAddress, Topology } from '@slotmesh/topology';
 import type { FileLock, Host } from '../runtime/host.ts';
 import { type FileOwner, ReplacedFile } from '../runtime/replaced-file.ts';
 
@@ -24,6 +24,10 @@ export class TableFile extends ReplacedFile {
   readonly tlsCluster: boolean;
   /** The state of durable writes that the start has read; '' if there is none. */
   loadedDurable = '';
+  /** See `NodesConf.laterDataIds`. @internal */
+  loadedLaterDataIds: readonly string[] = [];
+  /** Where the process ran that has written the file. @internal */
+  loadedAddress: NodeAddress | undefined;
   /** See `NodesConf.stoppedAt`. */
   loadedStop: string | undefined;
   /** See `NodesConf.cluster`. */

@@ -18,6 +18,7 @@ import { unreachable } from '@slotmesh/machine';
 import type { InfoField } from '@slotmesh/metrics';
 import type { SlotCommit } from '@slotmesh/migration';
 import type { NodesConf } from '@slotmesh/nodes-conf';
+import type { Duplicate } from '../cluster/duplicate-watch.ts';
 import type { ClusterFeature } from '../cluster/features.ts';
 import type { DataGuarantor, LoadedData } from '../persistence/persistence.ts';
 import { StartError, unsavedTable } from '../runtime/start-error.ts';
@@ -75,6 +76,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   /** This node has saved records or has looked at its links, so a link that it has not seen yet is a new one. */
   #tellsNewLinks: boolean;
   #standsAside = false;
+  #outdated: Duplicate | null = null;
   #isSettling = false;
   #isDue = false;
   #isClosed = false;
@@ -199,10 +201,13 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   saving(): Partial<NodesConf> {
     this.#step({ kind: 'saving' });
     this.#identity.beginSave();
+    const { kept } = this.#identity;
+    const [dataId, ...laterIds] = kept === null ? [] : this.dataIds;
     const durable = formatState({
       registers: [...this.machine.registers.values()],
-      kept: this.#identity.kept,
+      kept: kept && { ...kept, dataId },
     });
+    if (laterIds.length > 0) return { durable, laterDataIds: laterIds.join() };
     return durable === '' ? {} : { durable };
   }
 
@@ -227,6 +232,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   tick(): void {
     if (this.machine.registers.size === 0) return;
     this.disk.tick();
+    this.#outdateDuplicate();
     this.#electionFacts.tick();
     this.#look();
     this.#step({ kind: 'tick' });
@@ -238,6 +244,14 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
       this.#parts.cluster.claimSlots(this.#facts.slots());
     }
     this.#emptyShard.tick();
+  }
+
+  /** Another process has inherited this node's data id, and must not be elected by it after this one has ended. */
+  #outdateDuplicate(): void {
+    const { duplicate } = this.#parts.cluster;
+    if (duplicate === null || duplicate.standsAside || duplicate === this.#outdated) return;
+    this.#outdated = duplicate;
+    this.#identity.branch();
   }
 
   receive(from: string, _type: number, payload: Uint8Array): void {
@@ -259,6 +273,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   /** Hot path in the mode. */
   acknowledged(input: DurabilityInput): void {
     this.#step(input);
+    if (this.machine.hasNewcomers) this.settle();
     if (this.holdsReplies) this.waits.advance();
   }
 
@@ -341,6 +356,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     const { cluster, server, barrier, log } = this.#parts;
     const { record, holdsReplies, isDown, role } = this.machine;
     this.#identity.update(record !== null);
+    if (record !== null) this.#identity.noteMembers(record.members);
     cluster.followKeepers(record?.phase === 'on', this.machine.skipsVotes);
     if (role === 'leader') this.#identity.isRolledBack = false;
     if (record !== null) this.#protocol.update();
@@ -368,6 +384,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   get dataId(): string {
     return this.#identity.id;
+  }
+
+  get dataIds(): readonly string[] {
+    return [...this.#identity.formerIds, this.#identity.id];
   }
 
   get acknowledges(): Acknowledges {

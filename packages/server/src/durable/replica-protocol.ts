@@ -49,7 +49,7 @@ export class ReplicaProtocol implements Membership {
 
   get demand(): string {
     const { record, termMin } = this.#owner.machine;
-    return `${record?.shard}/${termMin}/${this.#identity.id}`;
+    return `${record?.shard}/${termMin}/${this.#identity.oldestId}`;
   }
 
   get isEager(): boolean {

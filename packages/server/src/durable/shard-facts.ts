@@ -74,7 +74,8 @@ export class ShardFacts implements DurabilityFacts {
 
   self(): Member {
     const { topology } = this.#parts.cluster;
-    return { node: topology.idOf(topology.self), dataId: this.#identity.id };
+    const { id: dataId, formerIds } = this.#identity;
+    return { node: topology.idOf(topology.self), dataId, formerIds };
   }
 
   slots(): SlotSet {

@@ -77,7 +77,7 @@ export function ownerlessField(records: readonly ShardRecord[]): InfoField[] {
 /** The nodes that are members of the first record and not of the second. */
 export function membersOnlyIn(record: ShardRecord, other: ShardRecord): string[] {
   return record.members
-    .filter(({ dataId }) => !other.members.some((member) => member.dataId === dataId))
+    .filter(({ node }) => !other.members.some((member) => member.node === node))
     .map(({ node }) => node);
 }
 

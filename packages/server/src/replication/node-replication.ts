@@ -118,7 +118,10 @@ export class NodeReplication implements ReplicationPort, Stage {
   #isSendingLittle = false;
   #membership: DurableReplication | null = null;
   readonly #tick = () => {
-    this.#input({ kind: 'tick' });
+    // A replica that stands aside for another process with its id cannot be elected, so it must confirm nothing.
+    const isAside = this.role === 'replica' && this.#parts.members()?.duplicate?.standsAside;
+    if (isAside) this.#upstream.disconnect();
+    else this.#input({ kind: 'tick' });
     this.failover.check();
   };
 

@@ -7,10 +7,14 @@
 // A replica that names no node id and is at no member's address is served. It may be a standalone replica, or a tool.
 //
 // A member that does not ask would also store all keys of a command in one slot. So it cannot follow a single shard.
+//
+// A node id has one connection, so that no process confirms writes for another. A second process is refused while the first one works,
+// unless the cluster knows the id at the address of the second.
 
 import type { Session } from '@slotmesh/commands';
 import { type Arguments, latin1 } from '@slotmesh/resp';
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
+import { RepeatFilter } from '../runtime/repeat-filter.ts';
 import { NO_CLUSTER } from '../security/peer-check.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';
 
@@ -20,6 +24,10 @@ const NOT_ITS_PRIMARY = 'NOMASTERLINK This server is not the primary of that clu
 
 const TOO_OLD =
   'NOMASTERLINK This cluster is a single shard, which Redis, Valkey and older releases cannot follow';
+
+const ID_IN_USE = 'NOMASTERLINK Another process with this node id is a replica of this server';
+/** A replica acknowledges every second. */
+const SILENT_MS = 2000;
 
 const FULL_PSYNC: Arguments = {
   buffer: new TextEncoder().encode('PSYNC?-1'),
@@ -33,15 +41,18 @@ export interface StreamCrossings {
   readonly crossings: 'never' | 'now' | 'earlier';
 }
 
-/** What a replica has said about itself before PSYNC. */
+/** What a replica has said about itself before PSYNC, and the state of its connection. */
 interface Announcement {
   /** Redis and Valkey 8 announce none. */
   readonly nodeId: string | null;
   readonly host: string;
   readonly listeningPort: number;
+  readonly remoteHost: string;
+  readonly state: string;
+  readonly ackMs: number;
 }
 
-type Parts = Pick<NodeReplicationParts, 'members' | 'nodeId'>;
+type Parts = Pick<NodeReplicationParts, 'members' | 'nodeId' | 'clocks' | 'host' | 'log'>;
 
 export class ReplicaIdentities {
   readonly #parts: Parts;
@@ -50,11 +61,15 @@ export class ReplicaIdentities {
   readonly #informed = new WeakSet<Session>();
   /** The connections of members that have not asked. */
   readonly #older = new Set<Session>();
+  /** The connections that were allowed to ask for the stream, with their node ids. */
+  readonly #holders = new Map<Session, string>();
+  readonly #repeats: RepeatFilter;
   /** Null outside of a cluster. */
   stream: StreamCrossings | null = null;
 
   constructor(parts: Parts, announcementOf: (client: number) => Announcement | undefined) {
     this.#parts = parts;
+    this.#repeats = new RepeatFilter(parts.host.time);
     this.#announcementOf = announcementOf;
   }
 
@@ -71,13 +86,15 @@ export class ReplicaIdentities {
 
   forget(session: Session): void {
     this.#older.delete(session);
+    this.#holders.delete(session);
   }
 
   /** Sees a client's REPLCONF, SYNC or PSYNC first. Returns true if it has answered the command. */
   answer(session: Session, args: Arguments): boolean {
     if (session.isReplica) return false;
     const word = (i: number) => latin1(args.buffer, args.starts[i], args.ends[i]).toLowerCase();
-    if (word(0) !== 'replconf') return this.#refuseIfUnfit(session);
+    if (word(0) !== 'replconf')
+      return this.#refuseIfUnfit(session) || this.#refuseIfSecond(session);
     if (args.count !== NODE_ID_QUESTION.length || word(1) !== NODE_ID_QUESTION[1]) return false;
     const id = this.#parts.nodeId();
     if (id === null) session.reply.error(`ERR ${NO_CLUSTER}`);
@@ -100,6 +117,44 @@ export class ReplicaIdentities {
     }
     return true;
   }
+
+  /** Otherwise it closes the former connection of the node id. */
+  #refuseIfSecond(session: Session): boolean {
+    const second = this.#announcementOf(session.id);
+    if (second === undefined || second.nodeId === null) return false;
+    for (const [holder, id] of this.#holders) {
+      if (id !== second.nodeId || holder === session || !holder.isReplica) continue;
+      const first = this.#announcementOf(holder.id);
+      if (first === undefined || this.#mayReplace(first, second)) {
+        holder.transport.close();
+        continue;
+      }
+      if (this.#repeats.passes('second')) {
+        this.#parts.log.warning(
+          `Two processes have the node id ${id}. The replica at ${placeOf(first)} stays, and the one at ${placeOf(second)} is refused`,
+        );
+      }
+      session.reply.error(ID_IN_USE);
+      return true;
+    }
+    this.#holders.set(session, second.nodeId);
+    return false;
+  }
+
+  #mayReplace(first: Announcement, second: Announcement): boolean {
+    const { clocks, members } = this.#parts;
+    if (placeOf(first) === placeOf(second)) return true;
+    if (first.state === 'online' && clocks.clusterNow() - first.ackMs > SILENT_MS) return true;
+    const topology = members()?.topology;
+    const isKnown = (one: Announcement): boolean =>
+      topology !== undefined && nodesAt(topology, one).includes(topology.find(one.nodeId ?? ''));
+    return isKnown(second) && !isKnown(first);
+  }
+}
+
+/** A copy of a machine may announce the host of its original, so this is where the connection comes from. */
+function placeOf({ remoteHost, listeningPort }: Announcement): string {
+  return `${remoteHost}:${listeningPort}`;
 }
 
 function nodesAt(topology: Topology, { host, listeningPort }: Announcement): NodeIndex[] {

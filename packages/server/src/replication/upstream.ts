@@ -82,6 +82,11 @@ export class Upstream implements PrimaryLinkListener {
     this.#link.destroy();
   }
 
+  /** Closes the link, as a failure of the network would. */
+  disconnect(): void {
+    this.#link.fail();
+  }
+
   carryOut(effect: UpstreamEffect): void {
     switch (effect.kind) {
       case 'connect':

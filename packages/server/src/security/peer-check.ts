@@ -42,6 +42,7 @@ const QUOTED_LENGTH_MAX = 200;
 export interface Members {
   readonly topology: Topology;
   readonly core: { readonly options: { readonly nodeTimeoutMs: number } };
+  readonly duplicate?: { readonly standsAside: boolean } | null;
   probe(node: NodeIndex): Probe;
 }
 

@@ -15,7 +15,7 @@ import { waive } from './operators.ts';
 import {
   chosenRecord,
   chosenRecords,
-  dataIdOf,
+  dataIdsOf,
   describeRecord,
   machineOf,
   nodesWithIds,
@@ -77,14 +77,14 @@ export class RecordWatch implements Observer {
     const { hasStoppedCleanly, fileLossCount, saveError, appendDisk } = node as SimulatedNode;
     const { appendfsync } = this.#world.options;
     const hasOtherSettings = this.#reconfigured.delete(node);
-    this.#lasting.delete(dataIdOf(node));
+    for (const id of dataIdsOf(node)) this.#lasting.delete(id);
     if (!hasStoppedCleanly && appendfsync !== 'always') return;
     // On a full disk the append-only file may lack its last offset.
     const isFull = saveError !== null || Number.isFinite(appendDisk.capacityBytes);
     // Data without a replication history cannot be recognized at the next start.
     if (isFull || hasOtherSettings || !node.replication.savedHistory()) {
       this.#world.history.tally.excuse('N6', 'unsaved-data-id');
-    } else this.#lasting.set(dataIdOf(node), fileLossCount);
+    } else for (const id of dataIdsOf(node)) this.#lasting.set(id, fileLossCount);
   }
 
   /** An operator can add slots to a node that knows no record of them. It serves them without their keys. */
@@ -139,7 +139,7 @@ export class RecordWatch implements Observer {
 
   #look(node: SimNode): void {
     const { record, proposal, registers, savedRegisters, isLeading } = machineOf(node);
-    if (this.#lasting.size > 0) this.#lasting.delete(dataIdOf(node));
+    if (this.#lasting.size > 0) for (const id of dataIdsOf(node)) this.#lasting.delete(id);
     const register = registers.get(record?.shard ?? '');
     const saved = savedRegisters.get(record?.shard ?? '');
     const last = this.#seen.get(node);

@@ -18,8 +18,8 @@ export function machineOf(node: SimNode): Durability {
   return durableOf(node).machine;
 }
 
-export function dataIdOf(node: SimNode): string {
-  return durableOf(node).dataId;
+export function dataIdsOf(node: SimNode): readonly string[] {
+  return durableOf(node).dataIds;
 }
 
 /** The running nodes that own a slot by their own table. */
@@ -45,7 +45,9 @@ export function nodesWithIds({ nodes }: Nodes, ids: readonly string[]): SimNode[
 
 /** The running node that has this member's data. */
 export function holderOf({ nodes }: Nodes, member: Member): SimNode | undefined {
-  return nodes.find((one) => one.isUp && one.id === member.node && dataIdOf(one) === member.dataId);
+  return nodes.find(
+    (one) => one.isUp && one.id === member.node && dataIdsOf(one).includes(member.dataId),
+  );
 }
 
 /** Positive if the first record is newer. Of two that were started without knowing of each other, nodes keep the greater name. */

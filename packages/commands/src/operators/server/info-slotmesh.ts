@@ -48,6 +48,11 @@ function clusterFields(
   const { machine } = topology.labelsOf(self);
   if (machine) fields.push(['machine_name', machine]);
   if (holdsLease !== null) fields.push(['write_lease_held', holdsLease ? 1 : 0]);
+  if (cluster.duplicate) {
+    const { address, standsAside } = cluster.duplicate;
+    fields.push(['duplicate_address', `${address.host}:${address.port}`]);
+    fields.push(['duplicate_stands_aside', Number(standsAside)]);
+  }
   const durable = cluster.durable?.fields() ?? [];
   if (durable.length > 1) fields.push(...durable);
   fields.push(...(cluster.automation?.fields() ?? []));

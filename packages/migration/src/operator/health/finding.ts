@@ -6,6 +6,8 @@ export type FindingCode =
   | 'NODE_STALLED'
   /** A node answers the caller, but the cluster counts it as failed. */
   | 'NODE_CUT_OFF'
+  /** Two processes have one node id. */
+  | 'DUPLICATE_NODE_ID'
   /** Nodes refuse commands: `cluster_state:fail`. */
   | 'CLUSTER_DOWN'
   /** Slots are open, have no owner or several, or have keys on other nodes. */

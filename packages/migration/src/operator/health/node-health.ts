@@ -17,6 +17,7 @@ export function nodeFindings(node: LiveNode, nodes: readonly SurveyedNode[]): Fi
   const primary = nodes.find(({ id }) => id === node.primary);
   const findings = [
     ...(primary === undefined ? [] : replication(node, primary, nodes)),
+    ...duplicate(node),
     ...silentKeys(node),
     ...saves(node),
     ...memory(node),
@@ -69,6 +70,17 @@ function lagOf(replica: LiveNode, { report: { info } }: LiveNode): string | null
 /** With durable writes, replicas only follow a leader. */
 export function mayHaveReplicas(primary: LiveNode): boolean {
   return (recordOf(primary)?.role ?? 'leader') === 'leader';
+}
+
+function duplicate({ name, report: { info } }: LiveNode): NodeFinding[] {
+  const other = info.get('duplicate_address');
+  if (other === undefined) return [];
+  const isAside = info.get('duplicate_stands_aside') === '1';
+  const message = isAside
+    ? `${name} serves nothing, because it has found its node id in use at ${other}.`
+    : `A second process with the node id of ${name} runs at ${other}.`;
+  const severity = isAside ? 'failure' : 'warning';
+  return [{ code: 'DUPLICATE_NODE_ID', severity, message, advice: ADVICE.duplicateId }];
 }
 
 function silentKeys({ name, report }: LiveNode): NodeFinding[] {
