@@ -3,6 +3,7 @@
 import { APPEND_ONLY } from './append-only.ts';
 import { AUTOMATION } from './automation.ts';
 import { CLIENTS } from './clients.ts';
+import { CLONES } from './clones.ts';
 import { COLLECTIONS } from './collections.ts';
 import { CONFIGURATION } from './configuration.ts';
 import { DEFINITIONS } from './definitions.ts';
@@ -36,6 +37,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...REPLICATION,
   ...RECOVERY,
   ...LOST_WRITES,
+  ...CLONES,
   ...SERVER,
   ...MIGRATION,
   ...COLLECTIONS,

@@ -9,6 +9,7 @@ import { DISK_RULES } from './disk-runs/rules.ts';
 import { DurableRun } from './durable-writes/durable-run.ts';
 import { DURABLE_RULES } from './durable-writes/invariants.ts';
 import { durableFault, forDurable, withDurableRows } from './durable-writes/settings.ts';
+import { CLONE_RULES } from './faults/clones.ts';
 import type { Fault } from './faults/fault.ts';
 import { VOLUME_RULES } from './faults/volumes.ts';
 import type { RecordedWorld } from './history/history.ts';
@@ -69,7 +70,7 @@ export const JUDGES: Readonly<Record<Judge | 'join', JudgeEntry>> = {
     start: (world) => new ClientRun(withServers(world)),
   },
   disk: {
-    rules: { ...DISK_RULES, ...VOLUME_RULES },
+    rules: { ...DISK_RULES, ...VOLUME_RULES, ...CLONE_RULES },
     tables: withDiskRows,
     settings: forDisk,
     drawFault: diskFault,

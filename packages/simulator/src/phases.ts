@@ -36,6 +36,7 @@ import type { Story } from './story.ts';
 import { publishEverywhere } from './workloads.ts';
 import { ClusterWorld } from './world/cluster-world.ts';
 import { type End, NODES_FILE, type SimNode } from './world/contract.ts';
+import type { SimulatedNode } from './world/simulated-node.ts';
 
 /** Within this time, a node that could not save its table is started a second time. */
 const REVIVAL_MS = 200;
@@ -104,6 +105,12 @@ export class Phases {
         this.#startAnew(node);
       }
       ids.add(node.id);
+    }
+    // A copy replaces its original only after a restart.
+    for (const node of world.nodes as readonly SimulatedNode[]) {
+      if (!node.server.cluster?.duplicate?.isCopy) continue;
+      node.stop('killed', world.dice('doubles'));
+      node.start();
     }
   }
 

@@ -3,6 +3,7 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import { keepAlive, startProxy } from '../applications/proxy.ts';
+import { startClones } from '../faults/clones.ts';
 import { damageVolume } from '../faults/volumes.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import { disagreement } from '../liveness/quiescence.ts';
@@ -130,6 +131,7 @@ export class DiskRun {
     yield 0;
     yield* phases.account();
     yield* damageVolume(phases, auditor.books[0].slot);
+    yield* startClones(phases, auditor.books[0].slot);
   }
 
   #unrest(): Verdict {

@@ -2,6 +2,7 @@
 // system call of the disk, shortly after something has begun that takes many of them.
 
 import { SOUND_DISK } from '../disk/node-disk.ts';
+import { CLONES } from '../faults/clones.ts';
 import type { Fault } from '../faults/fault.ts';
 import { passAddressesOn } from '../faults/peers.ts';
 import { VOLUME } from '../faults/volumes.ts';
@@ -31,7 +32,7 @@ export const NETWORK_TROUBLES: readonly string[] = [
 export function diskFaults(general: readonly Fault[], standalone: boolean | undefined): Fault[] {
   const own = STRIKES.filter(({ only }) => !only || standalone !== (only === 'cluster'));
   const ofNetwork = general.filter(({ name }) => !standalone && NETWORK_TROUBLES.includes(name));
-  return [...own.map(asFault), ...ofNetwork.map(reported), ...(standalone ? [] : [VOLUME])];
+  return [...own.map(asFault), ...ofNetwork.map(reported), ...(standalone ? [] : [VOLUME, CLONES])];
 }
 
 function asFault({ name, title, strike }: DiskStrike): Fault {

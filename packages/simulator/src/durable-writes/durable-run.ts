@@ -3,6 +3,7 @@
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { keepAlive, PROXY, startProxy } from '../applications/proxy.ts';
 import { countUp } from '../collections.ts';
+import { startClones } from '../faults/clones.ts';
 import { damageVolume } from '../faults/volumes.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { stateOf } from '../judge/key-state.ts';
@@ -203,6 +204,7 @@ export class DurableRun {
     // A member with an older volume lacks writes until the others have noticed that.
     this.#witnesses.clear();
     if (world.options.durable) yield* damageVolume(phases, this.#slots[0]);
+    if (world.options.durable) yield* startClones(phases, this.#slots[0]);
   }
 
   // ---- safety

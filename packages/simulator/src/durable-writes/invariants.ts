@@ -4,6 +4,7 @@ import { parseRegister, type Register } from '@slotmesh/durability';
 import { latin1 } from '@slotmesh/resp';
 import { getOrAdd } from '../collections.ts';
 import type { Invariant } from '../invariants/invariant.ts';
+import type { SimNode } from '../world/contract.ts';
 import { compareRecords, hasQuorum, machineOf } from './shards.ts';
 
 const ANSWER = 'answer=';
@@ -52,7 +53,9 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
     source: 'Paxos Made Simple (Lamport, 2001), 2.5',
     assumes: ['disk'],
     watch({ history }) {
-      /** By node id and shard. */
+      /** A clone has the id of its original, and a disk of its own. */
+      const keeperOf = ({ index, id }: SimNode): string => `${index} ${id}`;
+      /** By keeper and shard. */
       const answers = new Map<string, Map<string, Register>>();
       /** By their text, which most answers and files repeat. */
       const registers = new Map<string, Register | null>();
@@ -63,7 +66,7 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
           const text = message.kind === 'module' ? latin1(message.payload) : '';
           const sent = text.startsWith(ANSWER) ? parse(text.slice(ANSWER.length)) : null;
           if (sent === null) return null;
-          getOrAdd(answers, node.id, () => new Map()).set(sent.chosen.shard, sent);
+          getOrAdd(answers, keeperOf(node), () => new Map()).set(sent.chosen.shard, sent);
           const saved = (node.saved?.durable ?? '').split(';').flatMap((word) => parse(word) ?? []);
           return covers(saved, sent)
             ? null
@@ -71,11 +74,11 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
         },
         started(node) {
           const loaded = [...machineOf(node).registers.values()];
-          const lost = [...(answers.get(node.id)?.values() ?? [])].find(
+          const lost = [...(answers.get(keeperOf(node))?.values() ?? [])].find(
             (sent) => !covers(loaded, sent),
           );
           if (history.restoredFolders.delete(node) && lost) {
-            answers.delete(node.id);
+            answers.delete(keeperOf(node));
             return history.tally.excuse('N9', 'older-folder');
           }
           return lost && `has forgotten its answer with term ${lost.promisedTerm}`;

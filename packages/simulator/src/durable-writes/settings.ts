@@ -1,5 +1,6 @@
 // What a seed decides in a run with durable writes. Such runs are short, and most of their faults aim at one shard.
 
+import { CLONES } from '../faults/clones.ts';
 import type { Fault } from '../faults/fault.ts';
 import { VOLUME } from '../faults/volumes.ts';
 import { LASTING_FAULTS, mayPrecede } from '../lasting/faults.ts';
@@ -54,6 +55,7 @@ export function withDurableRows(registry: Registry): Registry {
       ...HARDWARE_FAULTS,
       MOVE_AMBUSH,
       VOLUME,
+      CLONES,
       ...LASTING_FAULTS,
     ],
     operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS, TOOL],
@@ -101,6 +103,7 @@ export function forDurable(
     ...some('hardware', HARDWARE_FAULTS, 0, 1),
     ...(hasMoves && moves.chance(0.7) ? [MOVE_AMBUSH] : []),
     ...(draw('volume').chance(0.2) ? [VOLUME] : []),
+    ...(draw('clones').chance(0.15) ? [CLONES] : []),
     ...(isLasting ? some('lasting faults', LASTING_FAULTS, 1, 3) : []),
   ];
   const others = operators
