@@ -68,6 +68,19 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       remove(site, 1);
     },
   },
+  duplicateId: {
+    code: 'DUPLICATE_NODE_ID',
+    *scene() {
+      const site = created(Site.empty(3, QUICK), 2, 1);
+      const [, original, clone] = site.servers.nodes;
+      clone.kill();
+      for (const [path, bytes] of original.disk.files) clone.disk.files.set(path, bytes.slice());
+      clone.start();
+      site.servers.advance(1000);
+      yield site;
+      clone.kill();
+    },
+  },
   nodeStalled: {
     code: 'NODE_STALLED',
     replicas: 0,

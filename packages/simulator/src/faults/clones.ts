@@ -160,6 +160,7 @@ class CloneDrill {
     for (const [i, { files }] of clone.disks.entries()) files.restore(images[i]);
     // A first life would begin with an empty data file.
     clone.life = 1;
+    this.#world.history.originals.set(clone, node);
     this.#world.note('drill', `${clone.index} is a clone of ${node.index}`);
     clone.start();
     return clone;

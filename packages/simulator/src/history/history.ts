@@ -55,6 +55,8 @@ export class History {
    * copy alone.
    */
   readonly copies: Set<number> = new Set();
+  /** For each clone, the node whose volume it has. @internal */
+  readonly originals: Map<SimNode, SimNode> = new Map();
   /** Successful commands of operators, by kind. */
   readonly commands: Map<OperatorCommand['kind'], number> = new Map();
   /** Elections that were started. */

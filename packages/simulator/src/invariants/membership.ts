@@ -18,7 +18,7 @@ export const MEMBERSHIP_RULES: readonly Invariant[] = [
     title: 'A node’s id is 40 hex digits, its own, and changes by RESET HARD alone',
     source: 'cluster specification, "Cluster nodes attributes"',
     assumes: ['disk'],
-    watch() {
+    watch({ history }) {
       const ids = new Map<SimNode, string>();
       /** The id that was certainly on the disk of each node when its process ended. */
       const saved = new Map<SimNode, string>();
@@ -28,7 +28,7 @@ export const MEMBERSHIP_RULES: readonly Invariant[] = [
         const { id } = node;
         if (!NODE_ID.test(id)) return `its id is '${id}'`;
         const owner = getOrAdd(owners, id, () => node);
-        if (owner !== node) return `has the id of node ${owner.index}, ${id}`;
+        if (owner !== (history.originals.get(node) ?? node)) return `has the id of node ${owner.index}, ${id}`;
         ids.set(node, id);
         return null;
       };
