@@ -6,6 +6,13 @@ import { Scene } from './scene.ts';
 const codesOf = ({ view }: Scene) => view.health.findings.map(({ code }) => code);
 
 describe('a quiet cluster', () => {
+  it('stays in order with a note about lost writes', () => {
+    const scene = new Scene();
+    scene.cluster.nodes[0].disk.files.set('/dump.rdb.set-aside-7-0123abcd', new Uint8Array(1));
+    const notes = [{ code: 'LOST_WRITES', message: '10.0.0.1:6379 has 1 file of lost writes.' }];
+    expect(scene.watch().view.health).toMatchObject({ status: 'ok', findings: [], notes });
+  });
+
   it('is found from one address', () => {
     const scene = new Scene().watch();
     const { ids, view } = scene;

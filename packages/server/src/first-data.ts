@@ -31,6 +31,7 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
   const begin = (error: StartError | null, inFiles: LoadedData | null): void => {
     if (error === null && server.state === 'starting') {
       removeUnfinishedFiles(parts);
+      server.lostWrites.start();
       parts.loaded?.();
       const copies = cluster?.features.all.find((one) => one instanceof CopyGuard);
       const loaded = copies?.withStopOffset(inFiles) ?? inFiles;

@@ -315,7 +315,6 @@ export class Server implements ServerParts {
       checkSentinelSettings(this.config);
       if (isCluster) this.#startCluster();
       this.#listen();
-      this.lostWrites.start();
       loading?.();
       const parts = {
         server: this,

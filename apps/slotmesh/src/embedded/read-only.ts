@@ -81,7 +81,7 @@ function unchanged(real: HostFiles, time: HostTime, isLoaded: () => boolean): Ho
       list: (folder) => real.folders?.list(folder) ?? null,
       create: (_folder, done) => drop(done),
       move: (_from, _to, done) => drop(done),
-      remove: (_path, done) => drop(done),
+      remove: (_path, done) => time.soon(() => done(isLoaded() ? refusal : null)),
       openAppend: (_path, _keepBytes, done) => drop(() => done(appendFile(), null)),
     },
   };

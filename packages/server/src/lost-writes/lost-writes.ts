@@ -64,10 +64,10 @@ export class LostWrites implements LostWritesPort {
     });
   }
 
-  /** Removes half-written files, and those beyond the bound. */
+  /** Removes half-written files, and those beyond the bound. To be called when the server has its locks. */
   start(): void {
     for (const { name } of this.#entriesOrNone()) {
-      if (!name.startsWith(this.#stem) || !/\.tmp-[\da-f-]+$/.test(name)) continue;
+      if (!name.startsWith(`${this.#stem}.tmp-`)) continue;
       this.#remove(name, (failure) => {
         if (failure !== null) return;
         this.#parts.log.notice(`Removed ${name}: a process that is gone has left it half written`);
