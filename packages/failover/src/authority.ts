@@ -168,9 +168,11 @@ function isBehind({ topology, options, facts, nowMs }: Candidacy, primary: NodeI
  * be of any age, but there must be some. A replica without data would make its former primary and
  * all other replicas discard theirs. Keys from a file count, no matter how old it is.
  */
-function holdsAnyOf({ topology, facts }: Candidacy, primary: NodeIndex): boolean {
+function holdsAnyOf({ topology, facts, loadedMs }: Candidacy, primary: NodeIndex): boolean {
   // An offset is reported only for data of the primary's history, which may end without a key.
   if (facts.replicationOffset() > 0) return true;
+  const isOfShard = loadedMs === null ? null : (facts.hasHistoryOf?.(primary) ?? null);
+  if (isOfShard !== null) return isOfShard;
   if (facts.keyCount() === 0) return false;
   for (const slot of topology.slotsOf(primary)) {
     if (facts.keyCountInSlot(slot) > 0) return true;

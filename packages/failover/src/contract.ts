@@ -215,6 +215,8 @@ export type CompleteFacts = Required<FailoverFacts> & {
    * It is not in `FailoverFacts`, because programs declare their facts as `Required<FailoverFacts>`.
    */
   compareCopy?(node: NodeIndex): number | null;
+  /** Whether the data from the files are of this primary's shard. Missing, and null: the slots of the keys decide. */
+  hasHistoryOf?(primary: NodeIndex): boolean | null;
 };
 
 /** The part of the configuration that failover reads. It may be replaced while the node runs. */

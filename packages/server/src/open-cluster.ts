@@ -1,6 +1,7 @@
 // Makes a server a node of a cluster: opens nodes.conf, and connects the cluster's rules to the other parts of the server.
 
 import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+import type { NodeIndex } from '@slotmesh/topology';
 import { Automation } from './automation/automation.ts';
 import type { AutomationParts } from './automation/parts.ts';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
@@ -10,6 +11,7 @@ import { CutOffPrimary } from './cluster/cut-off-primary.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import { CopyGuard, type CopyGuardParts } from './copies/copy-guard.ts';
+import { hasHistoryOf } from './copies/shard-history.ts';
 import { DefinitionSync, type DefinitionSyncParts } from './definitions/definition-sync.ts';
 import { DurableShard } from './durable/durable-shard.ts';
 import type { DurableParts } from './durable/parts.ts';
@@ -93,7 +95,11 @@ export function openCluster(
     // A primary that has crashed must not wait for a replica whose file cannot catch up.
     const isUnfit = (): boolean =>
       lacksBase() || (feed.failure !== null && server.replication.role === 'replica');
-    const parts: ClusterNodeParts & { readonly facts: Pick<CopiesPort, 'compareCopy'> } = {
+    const parts: ClusterNodeParts & {
+      readonly facts: Pick<CopiesPort, 'compareCopy'> & {
+        hasHistoryOf(primary: NodeIndex): boolean | null;
+      };
+    } = {
       host: server.security.hostFor('tls-cluster'),
       runId,
       config,
@@ -122,6 +128,7 @@ export function openCluster(
         awaitsOffsetOf: (node) => server.cluster?.copies?.awaitsOffsetOf(node) ?? null,
         yieldsTo: (replica) => server.cluster?.copies?.yieldsTo(replica) ?? true,
         compareCopy: (node) => server.cluster?.copies?.compareCopy(node) ?? null,
+        hasHistoryOf: (primary) => hasHistoryOf(topology, primary, server.replication),
       },
       electionPolicy,
       instruments,

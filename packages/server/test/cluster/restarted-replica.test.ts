@@ -30,6 +30,16 @@ it.each([
   expect(cluster.ask(REPLICA, 'INCR b')).toBe(2);
 });
 
+it('so does the replica of a shard without keys', () => {
+  const cluster = afterBlackout(ALWAYS, (one) => {
+    one.ask(PRIMARY, 'DEL b');
+    one.advance(500);
+  });
+  cluster.start(REPLICA, ...OTHERS);
+  cluster.advance(10 * NODE_TIMEOUT_MS);
+  expect(cluster.ask(REPLICA, 'INCR b')).toBe(1);
+});
+
 it('its data do not age while it waits for the voters', () => {
   const cluster = afterBlackout(ALWAYS);
   cluster.start(REPLICA);
@@ -56,9 +66,14 @@ it('a replica without data does not stand', () => {
   expect([cluster.ask(REPLICA, 'DBSIZE'), roleOf(cluster, REPLICA)]).toEqual([0, 'slave']);
 });
 
-it('a replica with the data of another shard does not stand', () => {
+it('a replica with the data of another shard does not stand, although their slot has moved', () => {
   const cluster = afterBlackout(ALWAYS, (one) => {
     one.isolate(4);
+    one.ask(1, 'DEL c');
+    const move = `CLUSTER SETSLOT ${one.ask(1, 'CLUSTER KEYSLOT c')} NODE ${one.idOf(PRIMARY)}`;
+    one.ask(PRIMARY, 'CLUSTER BUMPEPOCH');
+    for (const node of [PRIMARY, 2]) expect(one.ask(node, move)).toBe('OK');
+    one.advance(500);
     expect(one.ask(4, `CLUSTER REPLICATE ${one.idOf(PRIMARY)}`)).toBe('OK');
   });
   cluster.mendCuts();
