@@ -114,11 +114,12 @@ function testRelease({ commit, hasImport }: (typeof RELEASES)[number]): void {
     { name: 'without durable writes', shards: 3, nodes: 6, isDurable: false },
     { name: 'with durable writes', shards: 3, nodes: 6, isDurable: true },
     { name: 'of one durable shard', shards: 1, nodes: 3, isDurable: true },
+    { name: 'with RDB files', shards: 1, nodes: 2, isDurable: false, files: ['--save', '3600 1'] },
   ])(
     '$name is upgraded under writes, and loses none',
-    async ({ shards, nodes, isDurable }) => {
+    async ({ shards, nodes, isDurable, files = APPENDS }) => {
       const kinds = Array.from({ length: nodes }, () => ({ ...slotmeshNode, args: [released] }));
-      const servers = await fleet.start(kinds, [...DIRECTIVES, '--appendonly', 'yes']);
+      const servers = await fleet.start(kinds, [...DIRECTIVES, ...files]);
       await formCluster(servers.slice(0, shards));
       await joinAll(servers);
       await Promise.all(
