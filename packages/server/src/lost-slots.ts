@@ -2,6 +2,8 @@
 // In any other case they may hold acknowledged writes that the owner lacks. They stay, hidden, until they are saved as lost writes.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { isOfShard } from '@slotmesh/replication/internal';
+import type { NodeIndex } from '@slotmesh/topology';
 import { sumOver } from './runtime/database-sums.ts';
 import type { Host, Log } from './runtime/host.ts';
 import { newId } from './runtime/random.ts';
@@ -49,6 +51,20 @@ export class LostSlots {
       });
     }
     upkeep.run();
+  }
+
+  /** Whether this primary joins another shard, and has only keys that migrations have copied or that are saved already. */
+  hasHandedAllTo(primary: NodeIndex): boolean {
+    const { exports, processor, keyspace, replication, cluster } = this.#parts.server;
+    if (cluster === null || isOfShard(replication.historyId, cluster.topology.shardIdOf(primary)))
+      return false;
+    exports.slotsLost();
+    const { slots, held } = processor.moves.leavingSlots;
+    let count = sumOver(keyspace, ({ size }) => size);
+    for (const slot of exports.handedOver.union(slots).difference(held)) {
+      count -= sumOver(keyspace, (one) => one.countInSlot(slot));
+    }
+    return count === 0;
   }
 
   #saveAndRelease(lost: SlotSet): void {

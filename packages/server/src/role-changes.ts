@@ -53,6 +53,8 @@ export class RoleChanges {
     const { replication, processor, clocks, config, exports, keyspace } = this.#parts.server;
     switch (effect.kind) {
       case 'follow':
+        if (replication.role === 'primary')
+          replication.rescue.isLeavingShard = this.#lostSlots.hasHandedAllTo(effect.node);
         this.#follow(effect);
         break;
       case 'promote':

@@ -11,7 +11,7 @@ interface Attempt {
 }
 
 export class WriteRescue {
-  /** The data are those of another shard, whose primary still has them. */
+  /** This node joins another shard, and the owners of its keys have them. */
   isLeavingShard = false;
   readonly #parts: NodeReplicationParts;
   #attempt: Attempt | null = null;
