@@ -465,6 +465,12 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return { id, offset, streamDb: Math.max(db, 0), lastWrite, line };
   }
 
+  /** @deprecated The smallest offset that is known to have the same data. Use `position.lastWrite`. @internal */
+  quietFrom({ id, offset }: SavedHistory): number {
+    const own = this.position;
+    return id === own.id && offset === own.offset ? Math.max(own.lastWrite, 0) : offset;
+  }
+
   /** From now on no snapshot replaces writes until `saver` has them. @internal */
   saveWritesBy(saver: WriteSaver): void {
     this.#context.saver = saver;

@@ -50,3 +50,15 @@ it('takes a wait at the machine of a server too', () => {
   const wait = { kind: 'wait', waiter: 7, offset: 0, count: 0, timeoutMs: 0 } as const;
   expect(new Solo().step(wait)).toEqual(['waitDone 7 0 acked']);
 });
+
+it('reports where the keepalives at the end of the stream begin', () => {
+  const solo = adapter();
+  solo.attach(3);
+  solo.write('SET', 'a', '1');
+  const { offset } = solo.machine;
+  solo.step({ kind: 'wait', waiter: 7, offset, count: 1, timeoutMs: 0 });
+  expect(solo.settle().join()).toContain('GETACK');
+  const saved = solo.machine.savedHistory()!;
+  expect(solo.machine.quietFrom(saved)).toBe(offset);
+  expect(solo.machine.quietFrom({ ...saved, id: OLD_ID })).toBe(saved.offset);
+});
