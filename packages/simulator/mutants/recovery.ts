@@ -26,7 +26,13 @@ export const RECOVERY: readonly Mutant[] = [
     name: 'older-append-file-is-a-restore',
     source: 'rule V1',
     breaks: 'After a clean stop, a primary takes any older or missing file for a restore.',
-    edits: [{ file: GUARD, find: 'isFromRdb && hasStopped &&', replace: 'hasStopped &&' }],
+    edits: [
+      {
+        file: GUARD,
+        find: 'isFromRdb && hasStopped && historyAtStop(loadedStop, data.history)',
+        replace: 'hasStopped && historyAtStop(loadedStop, data?.history ?? null)',
+      },
+    ],
     options: { ...VOLUMES, judge: 'disk' },
     foundBy: ['V1'],
     seedsMean: 5,
