@@ -15,6 +15,7 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
     'slotmesh-join slotmesh-shards slotmesh-replicas slotmesh-durable slotmesh-join-patience',
   'No client of the simulator asks a Sentinel.':
     'slotmesh-sentinel-port slotmesh-sentinel-name slotmesh-sentinel-announce-port slotmesh-sentinel-tls',
+  'Rule W1 reads the files that a bound would remove.': 'slotmesh-lost-writes-max-size',
   'The workload needs these extensions.': 'slotmesh-json slotmesh-bloom',
   'No path of the workload comes near this limit.': 'slotmesh-json-max-work',
   'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',
