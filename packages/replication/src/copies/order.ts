@@ -10,6 +10,7 @@ const DIGITS = 8;
 const EPOCH_AT = SHARD_AT + DIGITS;
 const UNNAMED = '0'.repeat(2 * DIGITS);
 
+/** The id of a history that a primary of this shard begins. */
 export function stampedId(randomId: string, shardId: string, configEpoch: number): string {
   if (shardId === '') return randomId;
   const epoch = Math.min(configEpoch, 16 ** DIGITS - 1).toString(16);

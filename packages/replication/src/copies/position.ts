@@ -12,6 +12,7 @@ const POSITION = new RegExp(
   `^([0-9a-f]{40})/(\\d{1,16})/(-1|\\d{1,16})/((?:${FORK}(?:_${FORK}){0,${FORKS_MAX - 1}})?)$`,
 );
 
+/** Which writes a copy has. */
 export interface CopyPosition {
   /** The present history, and the length of the stream. */
   readonly id: string;
@@ -36,6 +37,7 @@ export interface Comparison {
   readonly fork: Fork | null;
 }
 
+/** How `copy` relates to `other`, and where their streams part. */
 export function compareCopies(copy: CopyPosition, other: CopyPosition): Comparison {
   const fork = forkOf(copy, other);
   const sharedOffset = fork?.offset ?? NONE;
@@ -91,6 +93,7 @@ export function positionAt(id: string, offset: number): CopyPosition {
   return { id, offset, lastWrite: offset, line: '' };
 }
 
+/** One word, for files and messages. */
 export function formatPosition({ id, offset, lastWrite, line }: CopyPosition): string {
   return `${id}/${offset}/${lastWrite}/${line}`;
 }

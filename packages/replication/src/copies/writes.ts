@@ -3,6 +3,7 @@
 import type { Arguments } from '@slotmesh/resp';
 import { isWord } from '@slotmesh/resp/internal';
 
+/** Whether a command of the stream may change data. */
 export function isWrite(args: Arguments): boolean {
   switch (args.ends[0] - args.starts[0]) {
     case 4:

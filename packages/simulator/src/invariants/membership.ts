@@ -28,7 +28,8 @@ export const MEMBERSHIP_RULES: readonly Invariant[] = [
         const { id } = node;
         if (!NODE_ID.test(id)) return `its id is '${id}'`;
         const owner = getOrAdd(owners, id, () => node);
-        if (owner !== (history.originals.get(node) ?? node)) return `has the id of node ${owner.index}, ${id}`;
+        if (owner !== (history.originals.get(node) ?? node))
+          return `has the id of node ${owner.index}, ${id}`;
         ids.set(node, id);
         return null;
       };
