@@ -19,14 +19,14 @@ export const CLONES: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/durable/data-identity.ts',
-        find: 'branch(): void {',
-        replace: 'branch(): void { if (this.#id !== null) return;',
+        find: 'const ids = [...this.formerIds, this.id];',
+        replace: 'if (this.#id !== null) return; const ids = [...this.formerIds, this.id];',
       },
     ],
     options: { ...CLONED, judge: 'durable' },
     foundBy: ['V3'],
-    seedsMean: 5,
-    seedsMax: 40,
+    seedsMean: 10,
+    seedsMax: 80,
   },
   {
     name: 'clone-confirms-for-stalled-original',
