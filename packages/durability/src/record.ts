@@ -63,8 +63,9 @@ export function isSameMember(a: Member, b: Member): boolean {
 
 export function hasMember({ members }: ShardRecord, member: Member): boolean {
   return members.some(
-    ({ node, dataId }) =>
-      node === member.node && (dataId === member.dataId || member.formerIds?.includes(dataId)),
+    (one) =>
+      isSameMember(one, member) ||
+      (one.node === member.node && member.formerIds?.includes(one.dataId)),
   );
 }
 
