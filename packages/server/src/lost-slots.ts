@@ -4,6 +4,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { isOfShard } from '@slotmesh/replication/internal';
 import type { NodeIndex } from '@slotmesh/topology';
+import { NO_NODE } from '@slotmesh/topology';
 import { sumOver } from './runtime/database-sums.ts';
 import type { Host, Log } from './runtime/host.ts';
 import { newId } from './runtime/random.ts';
@@ -21,6 +22,7 @@ export interface LostSlotsParts {
 
 export class LostSlots {
   readonly #parts: LostSlotsParts;
+  #released = SlotSet.EMPTY;
 
   constructor(parts: LostSlotsParts) {
     this.#parts = parts;
@@ -28,15 +30,14 @@ export class LostSlots {
 
   deleteKeys(slots: readonly number[]): void {
     const { server, upkeep, log } = this.#parts;
-    const { exports, processor, keyspace } = server;
+    const { exports, processor } = server;
     const { leavingSlots, shardImports } = processor.moves;
     // The source of an unfinished import still has its keys.
     const copied = exports.handedOver.union(shardImports.slots);
     exports.handedOver = exports.handedOver.difference(SlotSet.from(slots));
-    const countIn = (slot: number): number => sumOver(keyspace, (one) => one.countInSlot(slot));
-    const filled = slots.filter((slot) => countIn(slot) > 0 && !leavingSlots.slots.has(slot));
+    const filled = slots.filter((slot) => this.#countIn(slot) > 0 && !leavingSlots.slots.has(slot));
     if (filled.length === 0) return;
-    const count = filled.reduce((sum, slot) => sum + countIn(slot), 0);
+    const count = filled.reduce((sum, slot) => sum + this.#countIn(slot), 0);
     const more = filled.length > 1 ? ` and ${filled.length - 1} more` : '';
     log.notice(
       `Deleting keys in dirty slot ${filled[0]}${more}: ${count} keys are served elsewhere now`,
@@ -68,7 +69,7 @@ export class LostSlots {
   }
 
   #saveAndRelease(lost: SlotSet): void {
-    const { server, upkeep, host } = this.#parts;
+    const { server, upkeep } = this.#parts;
     const { leavingSlots } = server.processor.moves;
     const slots = lost.intersection(leavingSlots.held);
     if (slots.count === 0) return;
@@ -78,14 +79,53 @@ export class LostSlots {
         upkeep.run();
         return;
       }
-      const dueMs = host.time.monotonicMs() + RETRY_MS;
-      const retry = (): void => {
-        if (host.time.monotonicMs() < dueMs) return;
-        server.heartbeat.remove(retry);
-        this.#saveAndRelease(slots);
-      };
-      server.heartbeat.add('saving the keys of lost slots', retry);
+      this.#retry(() => this.#saveAndRelease(slots));
     });
+  }
+
+  /** DELSLOTS leaves the keys, as in Redis, where tools can fetch them. They are saved as well once another node serves their slot. */
+  watchReleased(slots: readonly number[]): void {
+    const { cluster, heartbeat } = this.#parts.server;
+    if (cluster === null || cluster.durable?.moves.isInMode) return;
+    const released = slots.filter((slot) => cluster.topology.ownerOf(slot) === NO_NODE);
+    if (released.length === 0) return;
+    this.#released = this.#released.union(SlotSet.from(released));
+    if (!heartbeat.has(this.#watch)) heartbeat.add('looking after released slots', this.#watch);
+  }
+
+  readonly #watch = (): void => {
+    const { cluster, heartbeat } = this.#parts.server;
+    const isOwned = (slot: number): boolean => cluster?.topology.ownerOf(slot) !== NO_NODE;
+    const filled = [...this.#released].filter((slot) => this.#countIn(slot) > 0);
+    this.#released = SlotSet.from(filled.filter((slot) => !isOwned(slot)));
+    if (this.#released.count === 0) heartbeat.remove(this.#watch);
+    this.#saveTaken(filled.filter(isOwned));
+  };
+
+  #saveTaken(slots: readonly number[]): void {
+    const topology = this.#parts.server.cluster?.topology;
+    if (!topology?.isPrimary(topology.self)) return;
+    const taken = slots.filter((slot) => topology.ownerOf(slot) !== topology.self);
+    if (!taken.some((slot) => this.#countIn(slot) > 0)) return;
+    this.save(SlotSet.from(taken), (isKept) => {
+      if (!isKept) this.#retry(() => this.#saveTaken(taken));
+    });
+  }
+
+  #countIn(slot: number): number {
+    return sumOver(this.#parts.server.keyspace, (database) => database.countInSlot(slot));
+  }
+
+  /** By the heartbeat, which ends with the server. */
+  #retry(task: () => void): void {
+    const { server, host } = this.#parts;
+    const dueMs = host.time.monotonicMs() + RETRY_MS;
+    const look = (): void => {
+      if (host.time.monotonicMs() < dueMs) return;
+      server.heartbeat.remove(look);
+      task();
+    };
+    server.heartbeat.add('saving the keys of lost slots', look);
   }
 
   /** Saves the keys of these slots as they are now. They are no state of a replication history, so the file gets an id of its own. */

@@ -42,6 +42,7 @@ export class RoleChanges {
     const { server, watcher } = this.#parts;
     server.processor.dropShardSubscriptions(SlotSet.from(slots));
     server.exports.slotsLost();
+    if (!deleteKeys) this.#lostSlots.watchReleased(slots);
     // A deletion during the first load would reach no file. The rules look for the keys of others when it has finished.
     if (!deleteKeys || (server.state === 'starting' && server.persistence.isLoading)) return;
     const leaving = slots.filter((slot) => !server.cluster?.durable?.moves.keepsSlot(slot));

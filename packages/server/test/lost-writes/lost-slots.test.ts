@@ -82,6 +82,18 @@ describe('a slot that is taken by force', () => {
   });
 });
 
+test.each([
+  ['its owner', P, []],
+  ['another node', RIVAL, ['0: b']],
+])('the keys stay after DELSLOTS, when %s adds the slot', (_, owner, saved) => {
+  const shards = new Shards();
+  for (const node of [P, RIVAL]) shards.ask(node, `CLUSTER DELSLOTS ${SLOT}`);
+  expect(shards.ask(owner, `CLUSTER ADDSLOTS ${SLOT}`)).toBe('OK');
+  shards.ask(owner, 'CLUSTER BUMPEPOCH');
+  shards.advance(2000);
+  expect([shards.holds(P), shards.saved]).toEqual([true, saved]);
+});
+
 describe.each([false, true])('with durable writes %s, no file is left by', (isOn) => {
   test.each([
     ['one slot', SLOT, SLOT],
