@@ -848,9 +848,6 @@ importers:
       '@slotmesh/nodes-conf':
         specifier: workspace:^
         version: link:../nodes-conf
-      '@slotmesh/rdb':
-        specifier: workspace:^
-        version: link:../rdb
       '@slotmesh/replication':
         specifier: workspace:^
         version: link:../replication
