@@ -26,6 +26,7 @@ import type { NodeReplication } from '../replication/node-replication.ts';
 import { refusalOfReplicas } from '../replication/withheld-data.ts';
 import type { Host } from '../runtime/host.ts';
 import { Introductions, type Offer, wordAt } from './offers.ts';
+import { EXIT_MESSAGE_TYPE, ShardExit } from './shard-exit.ts';
 import { MESSAGE_TYPE, ShardPositions } from './shard-positions.ts';
 import { formatStopPoint, historyAtStop } from './stop-point.ts';
 
@@ -55,9 +56,10 @@ interface Repeated extends Offer {
 
 export class CopyGuard implements ClusterFeature {
   readonly task = 'comparing copies of the data';
-  readonly messageTypes: readonly number[] = [MESSAGE_TYPE];
+  readonly messageTypes: readonly number[] = [MESSAGE_TYPE, EXIT_MESSAGE_TYPE];
   readonly #parts: CopyGuardParts;
   readonly #introductions = new Introductions();
+  readonly #exit: ShardExit;
   readonly #positions: ShardPositions;
   /** By node id; by position for replicas that name no node. */
   readonly #offers = new Map<string, Repeated>();
@@ -67,14 +69,13 @@ export class CopyGuard implements ClusterFeature {
   #awaits: 'all' | 'working' | 'none' = 'none';
   /** The primary that this node has followed last. */
   #followed: NodeIndex = NO_NODE;
-  /** The shard whose stream this node had last. */
-  #linkedShardId = '';
   #isPromoted = false;
   /** What nodes.conf says about a stop in good order. */
   #stopped: string | undefined;
 
   constructor(parts: CopyGuardParts) {
     this.#parts = parts;
+    this.#exit = new ShardExit(parts.cluster, parts.server.replication, parts.host.time);
     this.#positions = new ShardPositions(parts.cluster, parts.server.replication, parts.host.time);
   }
 
@@ -121,16 +122,17 @@ export class CopyGuard implements ClusterFeature {
 
   // ---- events ------------------------------------------------------------------------------------------------------
 
-  receive(member: string, _type: number, payload: Uint8Array): void {
-    this.#positions.receive(member, payload);
+  receive(member: string, type: number, payload: Uint8Array): void {
+    if (type === EXIT_MESSAGE_TYPE) this.#exit.receive(member, payload);
+    else this.#positions.receive(member, payload);
   }
 
   tick(): void {
     this.#positions.tick();
+    this.#exit.tick();
     this.#watchData();
     const { cluster, server } = this.#parts;
-    const { role, machine, isLinkUp } = server.replication;
-    if (isLinkUp) this.#linkedShardId = this.#shardId;
+    const { role, machine } = server.replication;
     if (role === 'primary' && !cluster.core.withholdsData && !machine.isPaused)
       this.#step('serving');
   }
@@ -140,16 +142,7 @@ export class CopyGuard implements ClusterFeature {
     this.#offers.clear();
     if (effect.kind === 'promote') this.#isPromoted = true;
     if (effect.kind !== 'follow') return;
-    const { topology } = this.#parts.cluster;
-    const { isLinkUp, historyId, rescue, machine } = this.#parts.server.replication;
-    const former = topology.find(machine.primaryAddress?.nodeId ?? '');
-    const isWorking =
-      isLinkUp && former !== NO_NODE && !topology.isPfail(former) && !topology.isFail(former);
-    const shardId = topology.shardIdOf(effect.node);
-    const staysInShard =
-      isOfShard(historyId, shardId) || (shardId !== '' && shardId === this.#linkedShardId);
-    if (former !== effect.node)
-      rescue.isLeavingShard = (isWorking || rescue.isLeavingShard) && !staysInShard;
+    this.#exit.follows(effect.node);
     this.#followed = effect.node;
   }
 
@@ -263,7 +256,9 @@ export class CopyGuard implements ClusterFeature {
   stamp(randomId: string): string {
     const { topology } = this.#parts.cluster;
     if (!topology.isPrimary(topology.self)) return randomId;
-    return stampedId(randomId, this.#shardId, topology.configEpochOf(topology.self));
+    const id = stampedId(randomId, this.#shardId, topology.configEpochOf(topology.self));
+    this.#exit.ownHistoryId = id;
+    return id;
   }
 
   /** Sees a REPLCONF, SYNC or PSYNC of a client that is no replica yet. Returns true if it has answered the command. */

@@ -11,8 +11,8 @@ interface Attempt {
 }
 
 export class WriteRescue {
-  /** This node joins another shard, and the owners of its keys have them. */
-  isLeavingShard = false;
+  /** This node joins another shard, and the owners of its keys have them. Null: that is not known yet. */
+  isLeavingShard: boolean | null = false;
   readonly #parts: NodeReplicationParts;
   #attempt: Attempt | null = null;
   /** The key of the last attempt that has failed. */
@@ -25,6 +25,7 @@ export class WriteRescue {
   readonly save: WriteSaver = (writes) => {
     if (this.isLeavingShard || (writes.forkOffset === null && this.#parts.isEmpty()))
       return 'saved';
+    if (this.isLeavingShard === null) return 'saving';
     const key = `${writes.historyId}/${writes.offset}/${writes.forkOffset}`;
     const { outcome } = this.#attempt?.key === key ? this.#attempt : this.#begin(key, writes);
     if (outcome === 'failed') {
