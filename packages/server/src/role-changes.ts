@@ -20,6 +20,8 @@ interface Primary {
 export class RoleChanges {
   readonly #parts: RoleChangesParts;
   readonly #lostSlots: LostSlots;
+  /** Other nodes had all its writes when this node was last promoted, which a reset begins with. */
+  #wasRedundant = false;
   #primary: Primary | null = null;
 
   constructor(parts: RoleChangesParts) {
@@ -60,6 +62,7 @@ export class RoleChanges {
         break;
       case 'promote':
         this.#primary = null;
+        this.#wasRedundant = replication.rescue.isRedundant(replication.historyId);
         exports.handedOver = SlotSet.EMPTY;
         replication.followNobody();
         break;
@@ -78,7 +81,7 @@ export class RoleChanges {
       case 'emptyData':
         // This may be the last copy, even if the link was up: the primary may just have crashed.
         // The snapshot outlives the keys, so the operator's command need not wait.
-        if (keyspace.databases.some(({ size }) => size > 0)) {
+        if (!this.#wasRedundant && keyspace.databases.some(({ size }) => size > 0)) {
           this.#lostSlots.save(SlotSet.ALL, () => undefined);
         }
         this.#parts.watcher?.deleting('all');

@@ -8,6 +8,11 @@ import type { Script } from './script.ts';
 
 /** A replay of these would destroy all that was written since, on whichever node gets them. */
 const SWEEPING = /^(FLUSHALL|FLUSHDB|SWAPDB|CLUSTER|FUNCTION (FLUSH|RESTORE))\b/;
+/** A stream refuses an id below its last one. ARGV[1] is the place of the id among the others. */
+const ADD_ENTRY =
+  "local at = table.remove(ARGV, 1); local id = redis.pcall('XADD', KEYS[1], unpack(ARGV)); if type(id) ~= 'table' then return id end; ARGV[tonumber(at)] = '*'; return redis.call('XADD', KEYS[1], unpack(ARGV))";
+/** Lua cannot pass many more. */
+const SCRIPT_ARGUMENTS_MAX = 7000;
 const NAME_BYTES_MAX = 32;
 
 /** The writes of a history that end after `from`, and not after `to`. */
@@ -81,8 +86,19 @@ export class CommandPrinter {
     if (SWEEPING.test(start)) {
       this.withheldCount++;
       await script.line(['ECHO', `not replayed: ${start}`]);
-    } else await script.line(wordsOf(command));
+    } else await script.line(start.startsWith('XADD ') ? addingEntry(command) : wordsOf(command));
   }
+}
+
+/** An XADD that takes a new id if the stream has later entries. */
+function addingEntry(command: Arguments): Iterable<Uint8Array | string> {
+  if (command.count > SCRIPT_ARGUMENTS_MAX) return wordsOf(command);
+  const [, key, ...rest] = wordsOf(command);
+  const isId = (i: number): boolean =>
+    /^\d+-\d+$/.test(wordAt(command, i)) &&
+    (i === 2 || !/^(MINID|=|~)$/.test(wordAt(command, i - 1)));
+  const at = rest.findIndex((_, i) => isId(i + 2));
+  return at < 0 ? wordsOf(command) : ['EVAL', ADD_ENTRY, '1', key, String(at + 1), ...rest];
 }
 
 function* wordsOf({ buffer, starts, ends, count }: Arguments): Generator<Uint8Array> {

@@ -83,6 +83,22 @@ it('prints bytes and databases, and ends a damaged transaction', async () => {
   expect(await lostWrites(node, '--print')).toMatchObject({ code: 1, stdout: `${start}DISCARD\n` });
 });
 
+it('gives an entry a new id if its stream has a later one', async () => {
+  const node = await servers.start(slotmeshNode);
+  await node.call('XADD', 'live', '9-0', 'job', 'new');
+  give(node, 'aa', [
+    'MULTI',
+    'XADD live MINID = 1-0 5-0 job lost',
+    'XADD idle 5-0 job lost',
+    'EXEC',
+  ]);
+  await replay(node, (await lostWrites(node, '--print')).stdout);
+  expect(await node.call('XRANGE', 'live', '(9-0', '+')).toEqual([
+    [expect.any(String), ['job', 'lost']],
+  ]);
+  expect(await node.call('XRANGE', 'idle', '-', '+')).toEqual([['5-0', ['job', 'lost']]]);
+});
+
 it('brings the missing keys of a whole copy back, and changes no others', async () => {
   const node = await servers.start(slotmeshNode, '--enable-debug-command', 'yes');
   const lines = [

@@ -164,6 +164,7 @@ export const REPLICATION = [
         token('list', 'LIST'),
         block('read', [arg('name'), arg('offset', 'integer')], { token: 'READ' }),
         arg('name', 'string', { token: 'DELETE' }),
+        arg('replid', 'string', { token: 'RELEASE' }),
       ]),
     ],
   },

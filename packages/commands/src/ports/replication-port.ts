@@ -146,6 +146,8 @@ export interface ReplicationPort {
   readonly hasOlderReplica?: boolean;
   /** The position of the data as one word, by which tools compare copies. @internal */
   readonly positionText?: string;
+  /** The primary that writes this history is running, so a reset of this replica loses nothing. @internal */
+  releaseHistory?(id: string): void;
   /** The offset after the last appended command, which WAIT waits for. */
   readonly offset: number;
   /** How many online replicas have acknowledged the offset. Offset 0 counts all that are online. */

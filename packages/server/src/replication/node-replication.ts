@@ -471,6 +471,11 @@ export class NodeReplication implements ReplicationPort, Stage {
     return formatPosition(this.position.current);
   }
 
+  /** @internal */
+  releaseHistory(id: string): void {
+    this.rescue.release(id);
+  }
+
   savedHistory(): SavedHistory | null {
     return this.position.saved;
   }

@@ -3,6 +3,9 @@
 import type { GivenUp, WriteSaver } from '@slotmesh/replication/internal';
 import type { NodeReplicationParts } from './replication-parts.ts';
 
+/** The reset follows a release at once. Later the primary may be gone. */
+const RELEASE_MS = 2000;
+
 interface Attempt {
   /** Names the writes. The link may break, and its successor ask for the same ones. */
   readonly key: string;
@@ -17,6 +20,7 @@ export class WriteRescue {
   #attempt: Attempt | null = null;
   /** The key of the last attempt that has failed. */
   #failedKey: string | null = null;
+  #released = { historyId: '', untilMs: 0 };
 
   constructor(parts: NodeReplicationParts) {
     this.#parts = parts;
@@ -54,6 +58,19 @@ export class WriteRescue {
     this.#parts.log.warning(
       'CLUSTER REPLICATE gives up the writes that this replica could not save',
     );
+  }
+
+  /** An operator has seen that the primary which writes this history is running. */
+  release(historyId: string): void {
+    this.#released = { historyId, untilMs: this.#parts.host.time.monotonicMs() + RELEASE_MS };
+  }
+
+  /** Whether other nodes are known to have all writes of this replica, which is in that history. */
+  isRedundant(historyId: string): boolean {
+    const isReleased =
+      historyId === this.#released.historyId &&
+      this.#parts.host.time.monotonicMs() <= this.#released.untilMs;
+    return isReleased || this.isLeavingShard === true;
   }
 
   /** The data stay, or have been replaced. */

@@ -126,3 +126,16 @@ test.each(['RESET', 'REPLICATE NO ONE'])('CLUSTER %s saves the copy of a replica
   shards.advance(100);
   expect([shards.holds(R1), shards.saved]).toEqual([false, ['3: b,f']]);
 });
+
+test.each([
+  ['its history', P, 0, []],
+  ['its history, long before', P, 3000, ['3: b,f']],
+  ['another history', RIVAL, 0, ['3: b,f']],
+])('CLUSTER RESET after the release of %s', (_, writer, waitMs, saved) => {
+  const shards = new Shards();
+  shards.ask(R1, `LOSTWRITES RELEASE ${shards.nodes[writer].server.replication.historyId}`);
+  shards.advance(waitMs);
+  expect(shards.ask(R1, 'CLUSTER RESET')).toBe('OK');
+  shards.advance(100);
+  expect(shards.saved).toEqual(saved);
+});

@@ -23,6 +23,9 @@ export function lostwritesCommand(
     else writeFiles(reply, files);
   } else if (args.count === 3 && isWord(args, 1, 'DELETE')) {
     answerWhenDone(context, (done) => store.delete(nameOf(args), done));
+  } else if (args.count === 3 && isWord(args, 1, 'RELEASE')) {
+    context.server.ports.replication?.releaseHistory?.(nameOf(args));
+    reply.simple('OK');
   } else if (args.count === 4 && isWord(args, 1, 'READ')) {
     const offset = integerOf(args, 3);
     if (offset === null || offset < 0) context.error('ERR the offset must be 0 or more');

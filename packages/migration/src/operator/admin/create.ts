@@ -191,7 +191,9 @@ export function requireEmpty({ name, slots, primary, report }: LiveNode): void {
   const keys = primary === null ? keyCountOf(report.info) : 0;
   if (slots.count === 0 && keys === 0) return;
   const content = slots.count > 0 ? `slots ${briefly(slots)}` : count(keys, 'key');
-  refuse(`${name} has ${content}, but a new node must be empty. Start it with an empty directory`);
+  refuse(
+    `${name} has ${content}, but a new node must be empty. Start it with an empty directory, and keep its files if they may have the only copy of some keys`,
+  );
 }
 
 function warningsOf(shards: readonly Shard[], isDurable: boolean): string[] {

@@ -15,6 +15,7 @@ import { briefly, count } from '../../plan/wording.ts';
 import { requireNoSteward } from '../automation/orders.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
+import { discarding } from './discarding.ts';
 import { isDurable, KEEPER_COUNT } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
@@ -92,7 +93,7 @@ function* missingSteps(run: Run, id: string): ClusterTask<Stages> {
     adoptionSteps(node, others),
     // A node that has missed the move would be left with slots without an owner.
     awaitAgreement(others),
-    isKnowing ? [send(`Reset ${node.name}`, node, ['CLUSTER', 'RESET', 'SOFT'])] : [],
+    isKnowing ? [discarding(`Reset ${node.name}`, node, nodes, ['CLUSTER', 'RESET', 'SOFT'])] : [],
     forgetting(node, others),
   ];
 }

@@ -28,6 +28,8 @@ export interface Call {
   /** The id of the node that has to be at that address. */
   readonly node: string;
   readonly command: Command;
+  /** An error reply is ignored. */
+  readonly mayFail?: boolean;
 }
 
 /** `text` is a sentence for operators, and identifies the step. */
@@ -168,9 +170,9 @@ export function* carryOut(
   for (const { text } of due) ranAtMs.set(text, cluster.nowMs);
   const calls = due.flatMap((step) => step.calls);
   for (const [i, reply] of (yield* cluster.send(calls)).entries()) {
-    const { address, command } = calls[i];
+    const { address, command, mayFail } = calls[i];
     const error = errorOf(reply, addressText(address), command);
-    if (error !== null) throw error;
+    if (error !== null && !mayFail) throw error;
   }
 }
 

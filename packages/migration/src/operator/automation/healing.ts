@@ -3,6 +3,7 @@
 import { briefly } from '../../plan/wording.ts';
 import { meetings, misconceptionOf } from '../admin/agreement.ts';
 import { replicate } from '../admin/create.ts';
+import { discarding } from '../admin/discarding.ts';
 import { listOf } from '../admin/node-names.ts';
 import { forgetting } from '../admin/remove-node.ts';
 import { harmOfLeaving, isRunning } from '../admin/service-guards.ts';
@@ -100,13 +101,20 @@ export const forgetReplaced: Rule = (situation) => {
     .filter((gone) => gone.slots.count === 0 && isCountedAsFailed(gone, nodes))
     .flatMap((gone) => {
       const orphans = situation.replicasOf(gone);
-      return orphans.length > 0 ? orphans.map(release) : forgetting(gone, live);
+      return orphans.length > 0
+        ? orphans.map((node) => release(node, live))
+        : forgetting(gone, live);
     });
 };
 
 /** Makes a replica a spare node. */
-export function release(node: LiveNode): Step {
-  return send(`Make ${node.name} a spare node`, node, ['CLUSTER', 'REPLICATE', 'NO', 'ONE']);
+export function release(node: LiveNode, nodes: readonly LiveNode[]): Step {
+  return discarding(`Make ${node.name} a spare node`, node, nodes, [
+    'CLUSTER',
+    'REPLICATE',
+    'NO',
+    'ONE',
+  ]);
 }
 
 /** A newcomer becomes ready when the cluster could lose the next node. */

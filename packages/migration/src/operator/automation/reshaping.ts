@@ -5,6 +5,7 @@ import type { MigrationParts } from '../../coordinator/retry.ts';
 import { planRebalance } from '../../plan/rebalance.ts';
 import { count } from '../../plan/wording.ts';
 import { replicate } from '../admin/create.ts';
+import { discarding } from '../admin/discarding.ts';
 import { stepsToOn } from '../admin/durable.ts';
 import { isDurable } from '../admin/durable-state.ts';
 import { promotion } from '../admin/failover.ts';
@@ -12,7 +13,7 @@ import { listOf } from '../admin/node-names.ts';
 import { crowdingBeside } from '../admin/places.ts';
 import { forgetting } from '../admin/remove-node.ts';
 import { harmOfPromotion, harmOfRemoval, requireMovable } from '../admin/service-guards.ts';
-import { type Step, send } from '../admin/steps.ts';
+import type { Step } from '../admin/steps.ts';
 import type { LiveNode } from '../admin/survey.ts';
 import { release } from './healing.ts';
 import { nodeCountOf } from './record.ts';
@@ -64,7 +65,7 @@ export const buildShards: Rule = (situation) => {
     (one) => (short ? situation.crowdingIn(one, short) : 0) - situation.crowdingOf(one),
   );
   if (node === undefined) return waitFor('a node that is free for a new shard');
-  return [short === undefined ? release(node) : replicate(node, short)];
+  return [short === undefined ? release(node, situation.live) : replicate(node, short)];
 };
 
 /** Gives new shards their slots, and empties the surplus ones. Otherwise the slots stay where an operator has put them. */
@@ -100,7 +101,9 @@ export function moveSlots(situation: Situation, parts: MigrationParts): Step[] {
 
 /** The replicas of a shard that has been emptied become spare nodes. */
 export const dissolveEmptyShards: Rule = (situation) =>
-  situation.live.filter((node) => node.primary !== null && situation.isIdle(node)).map(release);
+  situation.live
+    .filter((node) => node.primary !== null && situation.isIdle(node))
+    .map((node) => release(node, situation.live));
 
 /** One node at a time, and only when every shard is complete without those that leave. */
 export const retireLeaving: Rule = (situation) => {
@@ -123,7 +126,10 @@ export const retireLeaving: Rule = (situation) => {
   const harm = harmOfRemoval(node, nodes);
   if (harm !== null) return waitFor(`a safe removal: ${harm}`);
   const others = live.filter((one) => one !== node);
-  return [send(`Retire ${node.name}`, node, ['CLUSTER', 'RESET']), ...forgetting(node, others)];
+  return [
+    discarding(`Retire ${node.name}`, node, nodes, ['CLUSTER', 'RESET']),
+    ...forgetting(node, others),
+  ];
 };
 
 /** What the wanted shape lacks, if no rule can supply it. */

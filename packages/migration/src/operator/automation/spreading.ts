@@ -14,7 +14,7 @@ import { cheapest, type Rule } from './situation.ts';
 export const releaseSurplus: Rule = (situation) => {
   const surplus = situation.free.filter((node) => situation.isPlaced(node));
   const worst = cheapest(surplus, (node) => -situation.crowdingOf(node));
-  return worst === undefined ? [] : [release(worst)];
+  return worst === undefined ? [] : [release(worst, situation.live)];
 };
 
 /**
