@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { tally } from '../../../commands/test/support/tally-extension.ts';
 import { ADVICE } from '../../src/operator/health/advice.ts';
+import { lostWritesNotes } from '../../src/operator/health/lost-writes.ts';
 import { checkHealth, type FindingCode } from '../../src/operator/index.ts';
 import { joined } from '../automation/joined.ts';
 import { Folder } from './folder.ts';
@@ -34,6 +35,19 @@ const addReplica = (site: Site, node: number, of: number | 'any') =>
 function created(site: Site, count: number, replicas: number, durable = false): Site {
   const seeds = Array.from({ length: count }, (_, node) => site.address(node));
   site.operate({ name: 'create', replicas, durable }, { seeds });
+  return site;
+}
+
+const notesOf = (site: Site) => lostWritesNotes(site.run(site.admin().nodes()));
+
+/** Node 1 has given up its copy. */
+function afterLoss(directives: Record<string, string>): Site {
+  const site = Site.formed(1, 1, directives);
+  site.fill(3);
+  site.servers.advance(2000);
+  site.call(1, 'CLUSTER', 'REPLICATE', 'NO', 'ONE');
+  site.call(1, 'CLUSTER', 'REPLICATE', site.call(0, 'CLUSTER', 'MYID') as string);
+  site.expectHealthy();
   return site;
 }
 
@@ -494,13 +508,32 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.operate({ name: 'durable', mode: 'on' });
     },
   },
+  lostWrites: {
+    code: 'LOST_WRITES',
+    *scene() {
+      const site = afterLoss(ALWAYS);
+      yield site;
+      const [[, name]] = site.call(1, 'LOSTWRITES', 'LIST') as string[][];
+      site.call(1, 'LOSTWRITES', 'DELETE', name);
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
+  lostWritesDropped: {
+    code: 'LOST_WRITES',
+    *scene() {
+      const site = afterLoss({ 'slotmesh-lost-writes-max-size': '0' });
+      yield site;
+      site.call(1, 'CONFIG', 'RESETSTAT');
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
 };
 
 it.each(Object.entries(CASES))('%s', (name, { code, replicas = 1, scene }) => {
   const steps = scene();
   const site: Site = steps.next().value;
   const hosts = code === 'SINGLE_POINT_OF_FAILURE';
-  const findings = site.findings(replicas, hosts);
+  const findings = code === 'LOST_WRITES' ? notesOf(site) : site.findings(replicas, hosts);
   const given = findings.map((one) => `${one.code}: ${one.advice.replace(/[\d.]+:\d+/, 'NODE')}`);
   expect(given, JSON.stringify(findings)).toContain(
     `${code}: ${ADVICE[name as keyof typeof ADVICE]}`,
@@ -508,6 +541,17 @@ it.each(Object.entries(CASES))('%s', (name, { code, replicas = 1, scene }) => {
   steps.next();
   site.expectHealthy(replicas, hosts);
   site.fill(5)();
+});
+
+it('the removal of healthy nodes leaves no lostWrites', () => {
+  const site = Site.formed(3, 1, ALWAYS);
+  site.fill(30);
+  site.expectHealthy();
+  for (const node of [4, 2]) remove(site, node);
+  site.servers.advance(3000);
+  expect(site.servers.nodes.flatMap((_, node) => site.call(node, 'LOSTWRITES', 'LIST'))).toEqual(
+    [],
+  );
 });
 
 it('has a case for each finding and each advice', () => {
