@@ -50,6 +50,8 @@ export class ShardExit {
     // Redis and Valkey would not answer, so their link has to do.
     rescue.isLeavingShard = isOurs ? null : isLinkUp;
     this.#asked = { member: topology.idOf(former), untilMs: this.#time.monotonicMs() + ANSWER_MS };
+    // A primary that has migrated its last slot may be removed a moment later.
+    if (isOurs) this.#send(this.#asked.member, `?${historyId}`);
   }
 
   tick(): void {
