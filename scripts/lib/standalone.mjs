@@ -2,7 +2,7 @@
 //
 // The files are the built ones in their usual places, so they find each other as they do when installed one by one. Only what a command or an
 // entry of `slotmesh` can reach is copied: the programs are bundles, so most modules are not needed a second time. The modules of each of
-// `packages` are joined, as for CommonJS, because a small file takes a whole block. They lose their comments and white space. Declarations keep theirs.
+// `packages` are joined, as for CommonJS, because a small file takes a whole block. They are minified like the programs. Declarations keep their comments.
 
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -17,8 +17,12 @@ const IMPORT = /\b(?:from ?|import ?\(?|require\()["'`]((?:\.\.?|@slotmesh)\/[^"
 /** An ES module of one of `packages`, and one that may be an entry. */
 const MODULE = /^packages\/[^/]+\/dist\/(?!commonjs\/).*\.js$/;
 const ENTRY = /^packages\/[^/]+\/dist\/((testing|operator|extension|internal)\/)?index\.js$/;
-/** Names stay, for stack traces, and so do licences. @type {import('rolldown/utils').MinifyOptions} */
-const SPACE_ONLY = { compress: false, mangle: false, codegen: { legalComments: 'inline' } };
+/** Functions and classes keep their names, for stack traces. Licences stay too. @type {import('rolldown/utils').MinifyOptions} */
+const MINIFY = {
+  compress: false,
+  mangle: { keepNames: true },
+  codegen: { legalComments: 'inline' },
+};
 
 /**
  * @typedef {'import' | 'require'} Condition
@@ -59,7 +63,7 @@ export async function assemble(target) {
     const copy = join(homeOf(directory), posix.relative(directory, file));
     cpSync(join(root, file), copy);
     if (!file.startsWith('packages/') || !file.endsWith('.js')) continue;
-    const { code, errors } = minifySync(file, readFileSync(copy, 'utf8'), SPACE_ONLY);
+    const { code, errors } = minifySync(file, readFileSync(copy, 'utf8'), MINIFY);
     if (errors.length > 0) throw new Failure(`${file}: ${errors[0].message}`);
     writeFileSync(copy, code);
   }
@@ -80,7 +84,7 @@ async function joinModules(directory, entries, home) {
     input: Object.fromEntries(entries.map((file) => [nameOf(file), join(root, file)])),
     platform: 'node',
     external: /^@slotmesh\//,
-    output: { dir: home, chunkFileNames: 'dist/shared-[name].js', minify: SPACE_ONLY },
+    output: { dir: home, chunkFileNames: 'dist/shared-[name].js', minify: MINIFY },
   });
 }
 
