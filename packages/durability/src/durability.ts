@@ -65,6 +65,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #leader: Leader | null = null;
   #guard: SlotGuard | null = null;
   #resignation: Resignation | null = null;
+  /** Whether this process has ever had a primary. A primary that loads its files holds no replies either, but is no successor. */
+  #hasFollowed = false;
   #lag = new Lag(0);
   #tickedMs: Millis;
   #claimedMs: Millis = Number.NEGATIVE_INFINITY;
@@ -222,6 +224,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const self = facts.self();
     const record = registers.live.find((one) => hasMember(one, self)) ?? this.#recordByGossip();
     const holdsReplies = record !== null && facts.isPrimary();
+    this.#hasFollowed ||= this.#context.electionFacts.primary() !== null;
     const leader = this.#leader;
     const isSame = record?.shard === this.record?.shard && holdsReplies === this.holdsReplies;
     if (!isSame) {
@@ -231,7 +234,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       if (record?.shard !== this.record?.shard || !holdsReplies) this.#campaign = null;
       this.#leader = null;
       this.#guard = holdsReplies ? new SlotGuard(this.#context) : null;
-      const wasReplica = this.record !== null && !this.holdsReplies;
+      const wasReplica = this.record !== null && !this.holdsReplies && this.#hasFollowed;
       this.#resignation = holdsReplies ? new Resignation(this.#context, wasReplica) : null;
       this.#lag = new Lag(0);
     }
