@@ -189,11 +189,13 @@ describe('restore looks up what it has written', () => {
 
   it('and starts over if keys of an interrupted run are gone', () => {
     const { command, target, other } = sites();
-    let writes = 0;
-    target.onChange = () => {
-      if (++writes === 30) throw new Killed();
+    // The position has to cover keys of the other node.
+    target.onChange = (change) => {
+      if (change.includes('slotmesh:restore') && keyCountOf(target, [other]) > 0)
+        throw new Killed();
     };
     expect(() => target.operate(command)).toThrow(Killed);
+    target.onChange = () => undefined;
     target.call(other, 'FLUSHALL');
     expect(target.operate(command)?.outcome).toBe('done');
     expect(target.lines.join()).toMatch(/Starting over, because the cluster lacks \d+ keys/);

@@ -185,7 +185,8 @@ describe('an address that passes to another node', () => {
     const [own, other] = [site.address(1), site.address(2)];
     const otherId = site.id(2);
     site.onRequest = (request) => {
-      const isReset = request.kind === 'call' && request.calls[0].command[1] === 'RESET';
+      const isReset =
+        request.kind === 'call' && request.calls.some(({ command }) => command[1] === 'RESET');
       site.route = (address) => (isReset && address.host === own.host ? other : address);
     };
     expect(() => site.run(plan.start!())).toThrow(/another node has its address/);
