@@ -147,8 +147,11 @@ export function numberCommands(): TestCommand[] {
       const command = template
         .split(' ')
         .map((word) => (word === 'N' ? number : (fixed.get(word) ?? word)));
-      if (isComparable(command)) commands.push(['SET', 'k', 'v'], command);
-      if (isComparable(command)) commands.push(['SET', 'k', '41'], command, ['DEL', 'k'], command);
+      if (!isComparable(command)) continue;
+      commands.push(['SET', 'k', 'v'], command, ['SET', 'k', '41'], command);
+      // The reply to DEL shows whether the key is still there.
+      if (isShortLived(command)) commands.push(['SET', 'k', 'v']);
+      commands.push(['DEL', 'k'], command);
     }
   }
   return commands;
@@ -156,7 +159,11 @@ export function numberCommands(): TestCommand[] {
 
 /** A key that expires within moments is there for one server and gone for the other. */
 function isShortLived(command: readonly string[]): boolean {
-  return /(^|\s)(px|psetex|pexpire)\b.*\s(1|2|10|100)(\s|$)/i.test(command.join(' '));
+  const line = command.join(' ');
+  return (
+    /(^|\s)(px|psetex|pexpire)\b.*\s(1|2|10|100)(\s|$)/i.test(line) ||
+    /(^|\s)(ex|setex|expire)\b.*\s(1|2)(\s|$)/i.test(line)
+  );
 }
 
 /** `count` commands grown from templates; the same ones for the same seed. */
