@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 771_000_015,
+    settings: { judge: 'disk' },
+    what: 'P11: after several swaps of addresses a node knew none, and no node looked for it',
+  },
+  {
     seed: 161_000_091,
     settings: { judge: 'disk', configured: true },
     what: 'P9: a replica waited on a connection to a primary that had lost its power, and missed the comparison',

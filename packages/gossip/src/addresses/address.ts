@@ -7,6 +7,7 @@ import { noteMove } from '../messages/sightings.ts';
 import type { GossipContext } from '../state/context.ts';
 
 const NOWHERE: NodeAddress = { host: '', port: 0, altPort: 0, busPort: 0 };
+const FORMER_ADDRESSES_MAX = 16;
 
 /** The address at which the sender of a message listens. `host` is '' if it is unknown. */
 export function announcedAddress(
@@ -24,6 +25,13 @@ export function sameAddress(a: NodeAddress, b: NodeAddress): boolean {
 /** Whether both addresses lead to the same bus port. The second client port does not matter. */
 export function samePlace(a: NodeAddress, b: NodeAddress): boolean {
   return a.host === b.host && a.port === b.port && a.busPort === b.busPort;
+}
+
+/** Remembers an address that a member may have left, because another member may get it. */
+export function noteFormerAddress(context: GossipContext, address: NodeAddress): void {
+  if (address.host === '') return;
+  const others = context.formerAddresses.filter((one) => !samePlace(one, address));
+  context.formerAddresses = [{ ...address }, ...others].slice(0, FORMER_ADDRESSES_MAX);
 }
 
 /**
@@ -58,6 +66,7 @@ export function moveNode(context: GossipContext, node: NodeIndex, address: NodeA
   topology.setAddress(node, address);
   dirty.save = true;
   if (samePlace(former, address)) return;
+  noteFormerAddress(context, former);
   topology.setStatus(node, StatusBit.noAddress, false);
   context.dropOutboundLink(node);
   dirty.state = true;
@@ -101,6 +110,7 @@ export function learnOwnHost(
   if (!isMeet && !isFirst && own.host !== '') return;
   const host = links.localHost(link);
   if (host === '' || host === own.host) return;
+  noteFormerAddress(context, own);
   topology.setAddress(topology.self, { ...own, host });
   dirty.save = true;
   context.notice({ kind: 'ownAddressLearned', host });

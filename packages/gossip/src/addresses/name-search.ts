@@ -7,7 +7,8 @@
 // The member may just have restarted, and its name may lead to another of its addresses, such as 127.0.1.1. So the first answer only
 // makes this node try the known address again. The second is a claim that the member has moved (relocation.ts).
 //
-// If another member answers at a member's address, the two may have swapped. So the search also tries the former address of that one.
+// Members may also have got each other's addresses. So one without an address is looked for at the addresses that members have had,
+// at each until some node answers there.
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import {
@@ -16,10 +17,11 @@ import {
   NO_NODE,
   type NodeAddress,
   type NodeIndex,
+  StatusBit,
 } from '@slotmesh/topology';
 import type { GossipContext, NameSearch } from '../state/context.ts';
 import { NAME_SEARCHES_MAX, RECONNECT_PAUSE_MS_MAX, RELOCATION_DIVISOR } from '../state/limits.ts';
-import { announcedAddress, loseAddress, samePlace } from './address.ts';
+import { announcedAddress, loseAddress, noteFormerAddress, samePlace } from './address.ts';
 import { isGone, noteClaim } from './relocation.ts';
 
 const HOST_NAME = /^[A-Za-z0-9.-]+$/;
@@ -29,17 +31,24 @@ export function searchByName(context: GossipContext): void {
   const { topology, nameSearches } = context;
   let running = 0;
   for (const [node, search] of nameSearches) {
-    if (!isWanted(context, node)) context.endNameSearch(node);
+    if (!isMissing(context, node)) context.endNameSearch(node);
     else if (isRunning(context, search)) running++;
   }
   for (let i = 0; i < topology.indexLimit; i++) {
     const node = i as NodeIndex;
     if (isWanted(context, node) && !nameSearches.has(node)) {
-      nameSearches.set(node, newSearch(null));
+      nameSearches.set(node, {
+        link: NO_LINK,
+        dueMs: 0,
+        wasFound: false,
+        triedMs: new WeakMap(),
+        former: null,
+      });
     }
   }
   if (nameSearches.size === 0) return;
   const due = [...nameSearches]
+    .filter(([node]) => isWanted(context, node))
     .filter(([, { link, dueMs }]) => !context.links.has(link) && dueMs <= context.nowMs)
     .sort(([, a], [, b]) => a.dueMs - b.dueMs);
   for (const [node, search] of due.slice(0, NAME_SEARCHES_MAX - running))
@@ -48,23 +57,28 @@ export function searchByName(context: GossipContext): void {
 
 /** `holder` has answered at the address of `node`. It is a member, or this node itself. */
 export function loseAddressTo(context: GossipContext, node: NodeIndex, holder: NodeIndex): void {
-  const { topology, nameSearches } = context;
-  const former = topology.addressOf(holder);
-  if (former.host !== '' && !samePlace(former, topology.addressOf(node))) {
-    context.endNameSearch(node);
-    nameSearches.set(node, newSearch(former));
-  }
+  for (const one of [node, holder]) noteFormerAddress(context, context.topology.addressOf(one));
   loseAddress(context, node);
 }
 
-function newSearch(swapped: NodeAddress | null): NameSearch {
-  return { link: NO_LINK, dueMs: 0, wasFound: false, swapped, triesSwapped: false };
+function isMissing(context: GossipContext, node: NodeIndex): boolean {
+  return context.isMember(node) && node !== context.topology.self && isGone(context, node);
 }
 
 function isWanted(context: GossipContext, node: NodeIndex): boolean {
-  const { topology } = context;
-  if (!context.isMember(node) || node === topology.self || !isGone(context, node)) return false;
-  return hasName(context, node) || (context.nameSearches.get(node)?.swapped ?? null) !== null;
+  return isMissing(context, node) && (hasName(context, node) || nextFormer(context, node) !== null);
+}
+
+/** The former address that has not been tried for the longest time; null if none is left. */
+function nextFormer(context: GossipContext, node: NodeIndex): NodeAddress | null {
+  if (!context.topology.hasStatus(node, StatusBit.noAddress)) return null;
+  let next: NodeAddress | null = null;
+  let earliestMs = Number.POSITIVE_INFINITY;
+  for (const address of context.formerAddresses) {
+    const triedMs = context.nameSearches.get(node)?.triedMs.get(address) ?? 0;
+    if (triedMs < earliestMs) [next, earliestMs] = [address, triedMs];
+  }
+  return next;
 }
 
 function hasName({ topology }: GossipContext, node: NodeIndex): boolean {
@@ -84,9 +98,9 @@ function ask(context: GossipContext, node: NodeIndex, search: NameSearch): void 
   const { topology, links, options, nowMs } = context;
   search.link = links.addOutbound(NO_NODE, nowMs);
   search.dueMs = nowMs + options.nodeTimeoutMs / RELOCATION_DIVISOR;
-  const swapped = search.triesSwapped && hasName(context, node) ? null : search.swapped;
-  search.triesSwapped = swapped !== null;
-  const address = swapped ?? {
+  search.former = search.former && hasName(context, node) ? null : nextFormer(context, node);
+  if (search.former !== null) search.triedMs.set(search.former, nowMs);
+  const address = search.former ?? {
     ...topology.addressOf(node),
     host: topology.labelsOf(node).hostname,
   };
@@ -106,8 +120,8 @@ export function onSearchAnswer(context: GossipContext, node: NodeIndex, message:
   const isMember = message.kind === 'pong' && message.header.sender === topology.idOf(node);
   const address = isMember ? announcedAddress(context, search.link, message.header) : null;
   context.dropLink(search.link);
-  if (search.triesSwapped) {
-    search.swapped = null;
+  if (search.former !== null) {
+    search.triedMs.set(search.former, Number.POSITIVE_INFINITY);
     if (address !== null && address.host !== '') noteClaim(context, node, address);
     else search.dueMs = nowMs;
     return;

@@ -69,10 +69,10 @@ export interface NameSearch {
   dueMs: Millis;
   /** The latest answer came from the member. */
   wasFound: boolean;
-  /** The former address of the node that has taken the member's. */
-  swapped: NodeAddress | null;
-  /** The latest attempt went there, and not to the host name. */
-  triesSwapped: boolean;
+  /** The former addresses that have been tried. Infinity if a node has answered there, otherwise the time of the attempt. */
+  readonly triedMs: WeakMap<NodeAddress, number>;
+  /** The one to which the latest attempt went; null for the host name. */
+  former: NodeAddress | null;
 }
 
 /**
@@ -208,6 +208,8 @@ export class GossipContext {
   };
   readonly sightings: Map<NodeIndex, Sighting> = new Map();
   readonly nameSearches: Map<NodeIndex, NameSearch> = new Map();
+  /** Addresses that members have had, the latest first; see name-search.ts. */
+  formerAddresses: readonly NodeAddress[] = [];
   readonly proofs: PeerProofs;
   readonly refusals: Refusals;
   readonly held: HeldMessages = new HeldMessages();
