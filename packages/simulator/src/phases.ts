@@ -219,6 +219,7 @@ export class Phases {
     const withinMs = replicationBoundMs(world.options);
     const gap: Wait = { rule: 'Q5', withinMs, ask: () => replicationGap(world) };
     yield gap;
+    yield { rule: 'A14', withinMs, ask: () => unsavedSlots(world) };
     yield { rule: 'Q6', withinMs: migrationBoundMs(world), ask: () => orphan(world) };
     yield this.agreement('L1', convergenceBoundMs(world.options));
     yield gap;
@@ -334,4 +335,10 @@ export class Phases {
     };
     return { rule, withinMs, ask };
   }
+}
+
+/** A14 skips a node while it saves the keys of lost slots. On a sound disk that has to end. */
+function unsavedSlots({ nodes }: RecordedWorld): string | null {
+  const node = nodes.find((one) => one.isUp && one.isSavingSlots);
+  return node === undefined ? null : `node ${node.index} still hides the keys of a lost slot`;
 }
