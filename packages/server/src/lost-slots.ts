@@ -2,7 +2,7 @@
 // In any other case they may hold acknowledged writes that the owner lacks. They stay, hidden, until they are saved as lost writes.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { isOfShard } from '@slotmesh/replication/internal';
+import { historyOfLastWrite, isOfShard } from '@slotmesh/replication/internal';
 import type { NodeIndex } from '@slotmesh/topology';
 import { NO_NODE } from '@slotmesh/topology';
 import { sumOver } from './runtime/database-sums.ts';
@@ -62,9 +62,8 @@ export class LostSlots {
     exports.slotsLost();
     const { slots, held } = processor.moves.leavingSlots;
     let count = sumOver(keyspace, ({ size }) => size);
-    for (const slot of exports.handedOver.union(slots).difference(held)) {
-      count -= sumOver(keyspace, (one) => one.countInSlot(slot));
-    }
+    for (const slot of exports.handedOver.union(slots).difference(held))
+      count -= this.#countIn(slot);
     return count === 0;
   }
 
@@ -109,6 +108,24 @@ export class LostSlots {
     if (!taken.some((slot) => this.#countIn(slot) > 0)) return;
     this.save(SlotSet.from(taken), (isKept) => {
       if (!isKept) this.#retry(() => this.#saveTaken(taken));
+    });
+  }
+
+  /** The process that has taken a primary's id serves its slots, without its writes. A copy's original lacks only the copy's own ones. */
+  saveDisplaced(isCopy: boolean): void {
+    const { cluster, replication, lostWrites, persistence } = this.#parts.server;
+    if (!cluster?.duplicate?.standsAside || replication.role !== 'primary') return;
+    const retry = (): void => this.#retry(() => this.saveDisplaced(isCopy));
+    if (persistence.isLoading) {
+      retry();
+      return;
+    }
+    const position = replication.position.current;
+    const historyId = historyOfLastWrite(position);
+    if (position.lastWrite < 0 || (isCopy && historyId !== position.id)) return;
+    const given = { historyId, offset: position.lastWrite, forkOffset: null, stream: null };
+    lostWrites.keep({ ...given, slots: SlotSet.ALL }, (isKept) => {
+      if (!isKept) retry();
     });
   }
 

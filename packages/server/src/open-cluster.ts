@@ -136,6 +136,7 @@ export function openCluster(
         server.processor.deliver(sharded, channel, message),
       slotsLost: ({ slots, deleteKeys }) => roles.slotsLost(slots, deleteKeys),
       role: (effect) => roles.carryOut(effect),
+      displaced: (isCopy) => roles.displaced(isCopy),
       settled: () => server.processor.clusterChanged(),
     };
     const watcher = instruments.cluster;

@@ -52,6 +52,11 @@ export class RoleChanges {
     this.#lostSlots.deleteKeys(leaving);
   }
 
+  /** Another process has taken this node's id. */
+  displaced(isCopy: boolean): void {
+    this.#lostSlots.saveDisplaced(isCopy);
+  }
+
   carryOut(effect: RoleEffect): void {
     const { replication, processor, clocks, config, exports, keyspace } = this.#parts.server;
     switch (effect.kind) {
@@ -82,7 +87,9 @@ export class RoleChanges {
         // This may be the last copy, even if the link was up: the primary may just have crashed.
         // The snapshot outlives the keys, so the operator's command need not wait.
         if (!this.#wasRedundant && keyspace.databases.some(({ size }) => size > 0)) {
-          this.#lostSlots.save(SlotSet.ALL, () => undefined);
+          this.#lostSlots.save(SlotSet.ALL, (isKept) => {
+            if (!isKept) this.#parts.server.lostWrites.dropped('A reset');
+          });
         }
         this.#parts.watcher?.deleting('all');
         processor.dataset.discard();

@@ -117,6 +117,8 @@ export class Server implements ServerParts {
       hashKey: newHashKey(host, config.text('hash-seed')),
       regionBytesMax: regionBytesWithin(host.process.memoryBudgetBytes),
     });
+    const keyCount = (): number => sumOver(this.keyspace, (database) => database.size);
+    const isBlank = (): boolean => keyCount() + this.processor.dataset.code.libraries.size === 0;
     this.persistence = new Persistence({
       ...runtime,
       keyspace: this.keyspace,
@@ -129,6 +131,7 @@ export class Server implements ServerParts {
       path: () => this.path('dbfilename'),
       isTorn: () => this.replication.isTorn,
       savedHistory: () => this.replication.savedHistory(),
+      fileFields: () => (isBlank() ? [] : this.#appendOnly.rdbFields(keyCount())),
       changed: () => this.processor.stateChanged(),
     });
     this.#appendOnly = new AppendOnly({
@@ -140,6 +143,7 @@ export class Server implements ServerParts {
       isTorn: () => this.replication.isTorn,
       isTakingOver: () => this.#cluster?.core.isTakingOver ?? false,
       withholdsData,
+      keepRdb: (keys) => this.lostWrites.keepRdb(keys),
       synced: () => {
         this.processor.fileSynced();
         this.replication.fileSynced();
@@ -169,7 +173,9 @@ export class Server implements ServerParts {
         this.#appendOnly.dataReplaced();
       },
       dataPath: () => this.path('dbfilename') || host.files.resolve(config.text('dir'), 'dump.rdb'),
-      isEmpty: () => sumOver(this.keyspace, (database) => database.size) === 0,
+      isEmpty: () => keyCount() === 0,
+      isBlank,
+      libraryChanges: () => this.processor.dataset.code.libraries.changeCount,
       members: () => this.#cluster,
       nodeId: () => {
         const topology = this.#cluster?.topology;
@@ -230,6 +236,7 @@ export class Server implements ServerParts {
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
       replication: this.replication,
+      lostWrites: this.lostWrites,
     });
     this.clients = new Clients({
       ...runtime,

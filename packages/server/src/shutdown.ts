@@ -33,6 +33,7 @@ export interface ShutdownParts {
   readonly persistence: Persistence;
   readonly appendOnly: AppendOnly;
   readonly replication: NodeReplication;
+  readonly lostWrites: { readonly pendingCount: number };
 }
 
 export class Shutdown {
@@ -68,7 +69,7 @@ export class Shutdown {
    * acknowledged from here on: it would be missing in the file that is written last.
    */
   prepare(request: ShutdownRequest, done: (mayEnd: boolean) => void): void {
-    const { processor, replication, persistence } = this.#parts;
+    const { processor, replication, persistence, lostWrites, time } = this.#parts;
     persistence.isEnding = true;
     persistence.finalHistory = null;
     processor.pauseWrites('shutdown');
@@ -81,10 +82,16 @@ export class Shutdown {
       }
       done(mayEnd);
     };
-    const save = (): void =>
+    const save = (): void => {
+      // After a reset, the keys exist only in the snapshot for their file of lost writes.
+      if (lostWrites.pendingCount > 0 && !request.force) {
+        time.after(POLL_MS, save);
+        return;
+      }
       this.#save(request, (mayEnd) =>
         mayEnd ? this.#finishAppending(request, finish) : finish(false),
       );
+    };
     if (request.now) save();
     else this.#awaitReplicas(save, finish);
   }

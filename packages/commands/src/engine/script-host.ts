@@ -15,6 +15,7 @@ export interface PausedScript {
 export interface ScriptHost {
   /** Null if there is none. */
   readonly paused: PausedScript | null;
+  readonly libraries: { readonly size: number; readonly changeCount: number };
   /** The code of the libraries of functions, a character per byte. */
   readonly libraryCodes: readonly string[];
   /** The code of the scripts of SCRIPT LOAD, in the same form. */

@@ -8,6 +8,7 @@ export {
   compareCopies,
   formatPosition,
   hasWritesBeyond,
+  historyOfLastWrite,
   lineAfter,
   parsePosition,
   positionAt,

@@ -82,6 +82,8 @@ export interface ClusterNodeParts {
   readonly deliver: OutboxActions['deliver'];
   readonly slotsLost: OutboxActions['slotsLost'];
   readonly role: OutboxActions['role'];
+  /** @internal This process stands aside for another one with its id. `isCopy`: it runs on a copy of that one's files. */
+  readonly displaced?: (isCopy: boolean) => void;
   /** A batch has been carried out, so the table may have changed. */
   readonly settled?: () => void;
 }
@@ -174,6 +176,8 @@ export class ClusterNode implements ClusterPort, Stage {
         this.#duplicates.noticed(notice);
         const [level, line] = wordNotice(notice, namesIn(topology));
         log[level](line);
+        if (notice.kind === 'twinFound' && notice.standsAside)
+          parts.displaced?.(notice.isCopy === true);
       },
       role: (effect) => {
         for (const feature of this.features.all) feature.beforeRole?.(effect);

@@ -41,7 +41,11 @@ const SET_ASIDE =
   'NOMASTERLINK This primary has lost writes that the replica has, and continues without them';
 
 export interface CopyGuardParts {
-  readonly server: { readonly persistence: Persistence; readonly replication: NodeReplication };
+  readonly server: {
+    readonly persistence: Persistence;
+    readonly replication: NodeReplication;
+    readonly lostWrites: { dropped(cause: string): void };
+  };
   readonly cluster: ClusterNode;
   readonly file: TableFile;
   readonly host: Host;
@@ -160,11 +164,15 @@ export class CopyGuard implements ClusterFeature {
     command: OperatorCommand,
     carryOut: (command: OperatorCommand) => OperatorOutcome,
   ): OperatorOutcome {
+    const { replication, lostWrites } = this.#parts.server;
+    // A tool that moves a replica names another primary, and does not know of its writes.
+    const isRepeated =
+      command.kind === 'replicate' && command.id === replication.machine.primaryAddress?.nodeId;
     const outcome = carryOut(command);
     if (!outcome.ok) return outcome;
     if (command.kind === 'failover' && command.mode !== 'graceful') this.trust();
     if (command.kind === 'reset') this.#step('written');
-    if (command.kind === 'replicate') this.#parts.server.replication.rescue.waive();
+    if (isRepeated && replication.rescue.waive()) lostWrites.dropped('CLUSTER REPLICATE');
     return outcome;
   }
 

@@ -44,6 +44,8 @@ type Covered = Pick<KeptFile, 'position' | 'forkOffset'>;
 const errorReply = (failure: unknown): string => `ERR ${fileFailureText(failure)}`;
 
 export class LostWrites implements LostWritesPort {
+  /** Calls of {@link keep} that have not ended. */
+  pendingCount = 0;
   readonly #parts: LostWritesParts;
   /** Since the start. `unsaved`: losses that got no file. `removed`: files that the bound has removed. */
   readonly #counts = { commands: 0, copies: 0, unsaved: 0, removed: 0 };
@@ -150,14 +152,19 @@ export class LostWrites implements LostWritesPort {
   keep(given: GivenUp, done: (isKept: boolean) => void): { cancel(): void } {
     let isCancelled = false;
     const isOver = () => isCancelled || this.#isClosed;
+    this.pendingCount++;
     runTask(
       this.#keep(given),
       (wait, resume) => wait((failure) => resume(isOver() ? CANCELLED : failure)),
-      () => done(true),
+      () => {
+        this.pendingCount--;
+        done(true);
+      },
       (error) => {
+        this.pendingCount--;
         if (isOver()) return;
         this.#parts.log.warning(
-          `Can't save the writes that this node has to give up in ${this.#pathOf('')}: ${fileFailureText(error)}. ${given.slots ? '' : 'It synchronizes when that has worked, or without them after CLUSTER REPLICATE. '}Repair the disk or free space on it. To drop these writes and all saved ones instead, use CONFIG SET ${BOUND} 0`,
+          `Can't save the writes that this node has to give up in ${this.#pathOf('')}: ${fileFailureText(error)}. ${given.slots ? '' : 'It synchronizes when that has worked, or without them after CLUSTER REPLICATE with its present primary. '}Repair the disk or free space on it. To drop these writes and all saved ones instead, use CONFIG SET ${BOUND} 0`,
         );
         done(false);
       },
@@ -167,6 +174,26 @@ export class LostWrites implements LostWritesPort {
         isCancelled = true;
       },
     };
+  }
+
+  /** Counts writes that an operator's command drops, although {@link keep} has failed. */
+  dropped(cause: string): void {
+    this.#counts.unsaved++;
+    this.#parts.log.warning(`${cause} gives up the writes that this replica could not save`);
+  }
+
+  /** Takes the RDB file, which a start has passed over for an older append-only file. */
+  *keepRdb(keyCount: number): Steps {
+    const { host, config, log, runId } = this.#parts;
+    const from = this.#pathOf(config.text('dbfilename'));
+    const loss: Loss = { kind: 'copy', count: keyCount };
+    const to = this.#pathOf(fileName(this.#stem, `0-${runId.slice(0, 8)}`, loss));
+    yield* waitFor((done) => host.files.folders?.move(from, to, done));
+    this.#counts.copies++;
+    this.#listing = null;
+    log.warning(
+      `${from} was saved while the append-only file was off, and may have writes that the loaded data lack. Saved in ${to}: see \`slotmesh lost-writes\``,
+    );
   }
 
   *#keep(given: GivenUp): Steps {

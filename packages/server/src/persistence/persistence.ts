@@ -59,6 +59,8 @@ export interface PersistenceParts {
   readonly path: () => string;
   /** The replication history that a snapshot taken now belongs to. */
   readonly savedHistory: () => SavedHistory | null;
+  /** Further auxiliary fields of the data file, if it is saved now. */
+  readonly fileFields?: () => readonly AuxField[];
   /** The data have a part of a transaction of the primary. They are saved only on request. */
   readonly isTorn: () => boolean;
   /** Loading has begun or ended, or saves have begun or ceased to fail. */
@@ -291,10 +293,11 @@ export class Persistence implements PersistencePort {
     return this.#bound.watch('the snapshot of lost slots', writer);
   }
 
-  #openDataFile(content: SnapshotContent): DatasetWriter {
+  #openDataFile(content: SnapshotContent, fields: readonly AuxField[] = []): DatasetWriter {
     const history = this.#parts.savedHistory();
     this.finalHistory = this.isEnding ? history : null;
     return this.#openRdb(content, this.#parts.config.isOn('rdbchecksum'), [
+      ...fields,
       ...(history === null ? [] : fieldsOf(history)),
       ['aof-base', '0'],
     ]);
@@ -435,7 +438,7 @@ export class Persistence implements PersistencePort {
   #start(where: 'foreground' | 'background', done: (isSaved: boolean) => void): void {
     const { host, keyspace } = this.#parts;
     const changes = keyspace.changeCount;
-    const writer = this.#openDataFile(EVERYTHING);
+    const writer = this.#openDataFile(EVERYTHING, this.#parts.fileFields?.());
     if (!this.isEnding) this.#bound.watch('the save', writer);
     const save = new Save(writer, host, this.keyDelayMs, done);
     save.isInBackground = where === 'background';

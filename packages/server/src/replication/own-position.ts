@@ -27,7 +27,7 @@ export class OwnPosition {
   begin(): void {
     const { machine } = this.#owner;
     this.#takeChanges();
-    if (machine.position.lastWrite < 0 && !this.#parts.isEmpty()) machine.noteData('unnamed');
+    if (machine.position.lastWrite < 0 && !this.#parts.isBlank()) machine.noteData('unnamed');
   }
 
   /** All keys were deleted, because they belong to a cluster that this node has left. */
@@ -68,11 +68,11 @@ export class OwnPosition {
     return machine.offset > 0 || machine.savedHistory() !== null ? machine.position : null;
   }
 
-  /** Whether keys have changed since the last call, except by expiry. */
+  /** Whether keys or libraries have changed since the last call, except by expiry. */
   #takeChanges(): boolean {
     const { changeCount, expiredCount } = this.#parts.keyspace;
     const counted = this.#countedChanges;
-    this.#countedChanges = changeCount - expiredCount;
+    this.#countedChanges = changeCount - expiredCount + this.#parts.libraryChanges();
     return this.#countedChanges !== counted;
   }
 }

@@ -30,6 +30,10 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly keyspace: { readonly changeCount: number; readonly expiredCount: number };
   /** See `ClusterCore`. */
   readonly withholdsData: () => boolean;
+  /** This node has neither keys nor function libraries. */
+  readonly isBlank: () => boolean;
+  /** Grows with each change of the function libraries. */
+  readonly libraryChanges: () => number;
   /** See `LostWrites.keep`. */
   readonly keepWrites: (writes: GivenUp, done: (isKept: boolean) => void) => { cancel(): void };
   /** The data are about to be deleted for those of the primary. */

@@ -27,7 +27,7 @@ export class WriteRescue {
   }
 
   readonly save: WriteSaver = (writes) => {
-    if (this.isLeavingShard || (writes.forkOffset === null && this.#parts.isEmpty()))
+    if (this.isLeavingShard || (writes.forkOffset === null && this.#parts.isBlank()))
       return 'saved';
     if (this.isLeavingShard === null) return 'saving';
     const key = `${writes.historyId}/${writes.offset}/${writes.forkOffset}`;
@@ -50,14 +50,12 @@ export class WriteRescue {
     return attempt;
   }
 
-  /** An operator wants this replica to synchronize, although it has failed to save its writes. */
-  waive(): void {
-    if (this.#failedKey === null || this.#attempt?.outcome === 'saved') return;
+  /** An operator wants this replica to synchronize, although it has failed to save its writes. Returns false if it has not. */
+  waive(): boolean {
+    if (this.#failedKey === null || this.#attempt?.outcome === 'saved') return false;
     this.#cancel();
     this.#attempt = { key: this.#failedKey, outcome: 'saved' };
-    this.#parts.log.warning(
-      'CLUSTER REPLICATE gives up the writes that this replica could not save',
-    );
+    return true;
   }
 
   /** An operator has seen that the primary which writes this history is running. */

@@ -17,8 +17,11 @@ class Cloned extends DurableCluster {
     this.advance(1500);
   }
 
-  clone(of: number, { clockMs = 0, directives = {} } = {}): number {
-    const { port, disk, wallMs } = this.nodes[of];
+  clone(
+    of: number,
+    { clockMs = 0, directives = {}, files = this.nodes[of].disk.files } = {},
+  ): number {
+    const { port, wallMs } = this.nodes[of];
     const index = this.nodes.length;
     const node = new MemoryNode({
       ...{ time: this.time, network: this.network, random: seededRandom(99, index) },
@@ -30,7 +33,7 @@ class Cloned extends DurableCluster {
       },
       log: (line) => this.cloneLog.push(line),
     });
-    for (const [path, bytes] of disk.files) node.disk.files.set(path, bytes.slice());
+    for (const [path, bytes] of files) node.disk.files.set(path, bytes.slice());
     (this.nodes as MemoryNode[]).push(node);
     (this.shard as number[]).push(index);
     this.start(index);
@@ -47,6 +50,11 @@ class Cloned extends DurableCluster {
     const [, host] = /duplicate_address:(.*):/.exec(info) ?? [];
     const other = this.nodes.findIndex(({ address }) => address === host);
     return host === undefined ? null : [other, info.includes('duplicate_stands_aside:1')];
+  }
+
+  saved(node: number): string[] {
+    const files = [...this.nodes[node].disk.files].filter(([path]) => path.includes('.set-aside-'));
+    return files.map(([, bytes]) => String(Buffer.from(bytes)));
   }
 
   knows(observer: number, node: number): boolean {
@@ -67,6 +75,7 @@ describe('a clone beside its original', () => {
     for (const [node, clone] of clones.entries()) {
       expect(cluster.report(node)).toEqual([clone, false]);
       expect(cluster.report(clone)).toEqual([node, true]);
+      expect(cluster.saved(clone)).toEqual([]);
     }
     expect(cluster.ask(clones[0], 'INCR b')).toMatch(/CLUSTERDOWN/);
     expect(cluster.ask(0, 'INCR b')).toBe(2);
@@ -162,6 +171,22 @@ describe('an original that returns after its clone has taken the id', () => {
     cluster.start(0);
     cluster.advance(4 * TIMEOUT_MS);
     expect(cluster.status(0).role).toBe('outsider');
+  });
+
+  it('saves the writes that it has taken as a primary', () => {
+    const cluster = new Cloned(3, 0, false);
+    const files = structuredClone(cluster.nodes[0].disk.files);
+    cluster.ask(0, 'SET b only-here');
+    cluster.nodes[0].pause();
+    const clone = cluster.clone(0, { files });
+    cluster.write(clone);
+    cluster.nodes[0].resume();
+    cluster.advance(2 * TIMEOUT_MS);
+    expect(cluster.report(0)).toEqual([clone, true]);
+    expect([cluster.saved(0), cluster.saved(clone)]).toEqual([
+      [expect.stringContaining('only-here')],
+      [],
+    ]);
   });
 
   it('stands aside even after a short pause, until the clone is gone', () => {

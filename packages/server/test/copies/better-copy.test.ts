@@ -223,6 +223,22 @@ describe('a better copy that comes late', () => {
   });
 
   it.each([
+    ['its primary', 0, 1],
+    ['another primary', 1, 0],
+  ])('on a full disk, after CLUSTER REPLICATE of %s', (_, primary, lossCount) => {
+    const shard = late('always', 'an older folder');
+    shard.ask(0, 'RPUSH b other');
+    shard.nodes[3].disk.intercept = ({ path, step }, proceed) =>
+      proceed(path.includes('set-aside') ? { code: 'ENOSPC', step } : undefined);
+    shard.start(3);
+    shard.advance(4000);
+    expect(shard.ask(3, `CLUSTER REPLICATE ${shard.idOf(primary)}`)).toBe('OK');
+    shard.advance(8000);
+    expect(shard.nodes[3].server.replication.isLinkUp).toBe(lossCount > 0);
+    expect(shard.ask(3, 'INFO slotmesh')).toContain(`lost_writes_unsaved:${lossCount}`);
+  });
+
+  it.each([
     ['durable, always', 'an older folder', 12],
     ['always', 'no data', 2],
   ])('%s: is kept in a file after more restarts of a primary with %s', (mode, damage, length) => {

@@ -139,3 +139,21 @@ test.each([
   shards.advance(100);
   expect(shards.saved).toEqual(saved);
 });
+
+test('a shutdown waits for the file of a reset', () => {
+  const shards = new Shards();
+  shards.nodes[R1].disk.intercept = ({ path }, proceed) =>
+    path.includes('set-aside') ? void shards.time.after(500, () => proceed()) : proceed();
+  shards.send(R1, 'CLUSTER RESET', 'SHUTDOWN');
+  shards.until(() => !shards.nodes[R1].isRunning);
+  expect(shards.saved).toEqual(['3: b,f']);
+});
+
+test('a reset counts the copy that it cannot save', () => {
+  const shards = new Shards();
+  shards.nodes[R1].disk.intercept = ({ path, step }, proceed) =>
+    proceed(path.includes('set-aside') ? { code: 'ENOSPC', step } : undefined);
+  shards.ask(R1, 'CLUSTER RESET');
+  shards.advance(100);
+  expect(shards.ask(R1, 'INFO slotmesh')).toContain('lost_writes_unsaved:1');
+});

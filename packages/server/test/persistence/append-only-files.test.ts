@@ -121,6 +121,27 @@ describe('the start', () => {
     expect(appending('', node).run('GET a')).toBe(bulk('1'));
   });
 
+  it.each([
+    ['while the append-only file was off', 'CONFIG SET appendonly no', 'PING', 1],
+    ['beside the append-only file', 'PING', 'PING', 0],
+    [
+      'before the append-only file was on again',
+      'CONFIG SET appendonly no',
+      'CONFIG SET appendonly yes',
+      0,
+    ],
+  ])('keeps the writes of an RDB file that was saved %s', (_, before, after, fileCount) => {
+    let node = appending();
+    for (const line of ['SET a 1', before, 'SET a 2', 'SAVE', after]) node.run(line);
+    const saved = node.files.disk.files.get('/dump.rdb');
+    for (let start = 0; start < 2; start++) {
+      node = appending('', kill(node));
+      const aside = [...node.files.disk.files].filter(([path]) => path.endsWith('.1-keys.rdb'));
+      expect(aside.map(([, bytes]) => bytes)).toEqual(Array(fileCount).fill(saved));
+      expect(node.run('GET a')).toBe(bulk(fileCount > 0 ? '1' : '2'));
+    }
+  });
+
   it('names the folder in the log if appendonly is no', () => {
     const { lines } = LoneServer.running({ after: kill(appending()) });
     expect(lines.join('\n')).toContain(`${FOLDER} has an append-only file. It is not loaded`);

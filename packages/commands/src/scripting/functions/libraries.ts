@@ -26,6 +26,8 @@ export interface Library {
 const BUDGET_SHARE = 1 / 2;
 
 export class Libraries {
+  /** Grows with each change. */
+  changeCount = 0;
   #libraries = new Map<string, Library>();
   #functions = new Map<string, LibraryFunction>();
 
@@ -88,6 +90,7 @@ export class Libraries {
     const conflict = this.conflictOf(added, replaces);
     if (conflict !== null) return conflict;
     for (const { name } of added) this.delete(name);
+    this.changeCount += added.length;
     for (const library of added) {
       this.#libraries.set(library.name, library);
       this.#heldBytes += library.heldBytes;
@@ -121,6 +124,7 @@ export class Libraries {
   delete(name: string): boolean {
     const library = this.#libraries.get(name);
     if (library === undefined) return false;
+    this.changeCount++;
     this.#libraries.delete(name);
     this.#heldBytes -= library.heldBytes;
     this.#budget?.release(library.heldBytes);
@@ -137,6 +141,7 @@ export class Libraries {
 
   /** Takes over the libraries of `other` in constant time. `other` has no budget, and must not be used afterwards. */
   replaceWith(other: Libraries): void {
+    this.changeCount += this.size + other.size;
     this.#budget?.release(this.#heldBytes);
     this.#budget?.hold(other.#heldBytes);
     this.#heldBytes = other.#heldBytes;

@@ -4,7 +4,7 @@ export const ADVICE = {
   primarySilent: "Start it again. If it will not return and no replica takes over, run 'recover'.",
   nodeSilent: "Start it again, or remove it with 'remove-node'.",
   duplicateId:
-    'Stop the process that runs on copied files. If it is meant to replace its original, stop the original and restart the copy. If both have served as primary, each may have writes that the other lacks: send SAVE to the one that you stop, and keep its files.',
+    'Stop the process that stands aside: the other one has the later writes. Run slotmesh lost-writes first, because it may have writes of its own.',
   nodeStalled: 'If this lasts, see its log, and check its disk.',
   nodeCutOff: 'If it has not just restarted, check that they can reach its bus port.',
   clusterDown:

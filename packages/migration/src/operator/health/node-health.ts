@@ -78,7 +78,7 @@ function duplicate({ name, report: { info } }: LiveNode): NodeFinding[] {
   const isAside = info.get('duplicate_stands_aside') === '1';
   const message = isAside
     ? `${name} serves nothing, because it has found its node id in use at ${other}.`
-    : `A second process with the node id of ${name} runs at ${other}.`;
+    : `Another process with the node id of ${name} runs at ${other}, and has to stand aside.`;
   const severity = isAside ? 'failure' : 'warning';
   return [{ code: 'DUPLICATE_NODE_ID', severity, message, advice: ADVICE.duplicateId }];
 }

@@ -10,8 +10,10 @@ import { endsProcess } from '../../runtime/guard.ts';
 import type { Host, HostTime } from '../../runtime/host.ts';
 import { StartError } from '../../runtime/start-error.ts';
 import type { LoadedData, Persistence } from '../persistence.ts';
+import type { AuxField } from '../saved-history.ts';
 import { Folder } from './folder.ts';
 import { FolderLock } from './folder-lock.ts';
+import { keysOfLaterSave, laterSaveFields } from './later-save.ts';
 import { type ListedFile, Loader } from './loader.ts';
 import { Recovery } from './recovery.ts';
 import { Rewrite } from './rewrite.ts';
@@ -32,6 +34,8 @@ export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'isGuest'
   readonly isTorn: () => boolean;
   /** Replicas may have more than the data that were loaded after a crash, so the next start must not take them for complete. */
   readonly withholdsData: () => boolean;
+  /** See `LostWrites.keepRdb`. */
+  readonly keepRdb: (keyCount: number) => Steps;
 }
 
 type Loaded = (error: StartError | null, loaded: LoadedData | null) => void;
@@ -158,6 +162,13 @@ export class AppendOnly implements AppendOnlyPort {
   dataReplaced(): void {
     this.#rewrite?.cancel();
     if (this.isOn) this.feed.invalidate();
+  }
+
+  /** For an RDB file that is saved now: see `later-save.ts`. */
+  rdbFields(keyCount: number): AuxField[] {
+    const { host, config } = this.#parts;
+    if (this.feed.appender?.isListed || host.files.folders === undefined) return [];
+    return laterSaveFields(new Folder(host.files, config), keyCount);
   }
 
   // ---- jobs --------------------------------------------------------------------------------------------------------
@@ -356,6 +367,8 @@ export class AppendOnly implements AppendOnlyPort {
     const files = recovery.findFiles();
     if (files.length > 0) {
       yield* this.#load(recovery, files);
+      const keyCount = yield* keysOfLaterSave(host.files, config, folder);
+      if (keyCount !== null) yield* this.#parts.keepRdb(keyCount);
       return;
     }
     const { guarantor } = persistence;

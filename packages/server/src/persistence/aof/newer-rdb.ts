@@ -2,11 +2,11 @@
 // file. Loading those older files would lose these data at the next save.
 
 import { REDIS_VERSION } from '@slotmesh/commands';
-import { latin1 } from '@slotmesh/resp';
 import type { Config } from '../../config/config.ts';
 import type { HostFiles } from '../../runtime/host.ts';
+import { headOf } from './later-save.ts';
 import type { LoadedFile } from './loader.ts';
-import { nextChunk, type Steps } from './steps.ts';
+import type { Steps } from './steps.ts';
 
 /** Redis of the version that this server announces writes REDIS0011, which this server never does. */
 const OUR_HEAD = new RegExp(`^REDIS(?!0011)\\d{4}..redis-ver.${REDIS_VERSION}`, 's');
@@ -25,13 +25,7 @@ export function* refuseNewerRdb(
   const folder = path.slice(0, -name.length - 1) || '/';
   if (modifiedMs(dir, config.text('dbfilename')) <= modifiedMs(folder, name)) return;
   const rdbPath = files.resolve(dir, config.text('dbfilename'));
-  const rdb = files.open(rdbPath);
-  try {
-    const head = rdb && (yield* nextChunk(rdb));
-    if (!head || !OUR_HEAD.test(latin1(head.subarray(0, 32)))) return;
-  } finally {
-    rdb?.close();
-  }
+  if (!OUR_HEAD.test(yield* headOf(files, rdbPath))) return;
   throw new Error(
     `${rdbPath} was saved by slotmesh and is newer than ${path}, which another server has written. Move the outdated one away.`,
   );
