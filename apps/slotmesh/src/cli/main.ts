@@ -103,9 +103,16 @@ class Cli {
 
   async #print(reply: Reply, command: Command): Promise<void> {
     await write(formatReply(reply, command, this.#options.style));
-    if (!(reply instanceof ReplyError)) return;
+    const error = this.#errorIn(reply);
+    if (error === undefined) return;
     process.exitCode = 1;
-    if (reply.code === 'NOAUTH') this.#report(reply);
+    if (error.code === 'NOAUTH') this.#report(error);
+  }
+
+  #errorIn(reply: Reply): ReplyError | undefined {
+    const parts: readonly Reply[] =
+      this.#options.isStrict && Array.isArray(reply) ? reply : [reply];
+    return parts.find((part) => part instanceof ReplyError);
   }
 
   async #scan(options: readonly string[]): Promise<void> {
@@ -135,9 +142,10 @@ class Cli {
       }
       for (const reply of await this.#client.callAll(commands)) {
         counts.replies++;
-        if (!(reply instanceof ReplyError)) continue;
+        const error = this.#errorIn(reply);
+        if (error === undefined) continue;
         counts.errors++;
-        complain(withLoginAdvice(reply.message));
+        complain(withLoginAdvice(error.message));
       }
       if (problem !== null) break;
     }

@@ -33,6 +33,7 @@ ${CONNECTION_HELP}  -n DATABASE            database (0)
   -i SECONDS             pause between repetitions, and between the steps of --scan
   --eval FILE            run a Lua script with the arguments KEY... , ARGUMENT...
   --pipe                 send the commands of standard input, in RESP, and count the replies
+  --strict               an error inside the reply to EXEC sets the exit code too
   --scan                 list the keys of the server, or of the whole cluster through a proxy
   --pattern PATTERN      with --scan: only these keys
   --count N              with --scan: keys per step
@@ -61,6 +62,7 @@ const FLAGS = {
   e: FLAG,
   eval: TEXT,
   pipe: FLAG,
+  strict: FLAG,
   scan: FLAG,
   pattern: TEXT,
   count: TEXT,
@@ -97,6 +99,7 @@ export interface CliOptions {
   readonly tls: TlsClient | undefined;
   readonly connectTimeoutMs: number;
   readonly intervalMs: number;
+  readonly isStrict: boolean;
   readonly work: CliWork;
   readonly style: Style;
 }
@@ -127,6 +130,7 @@ export function parseCliOptions(
     login: { ...login, protocol: values[3] ? 3 : 2 },
     connectTimeoutMs: millisecondsOf('-t', values.t ?? CONNECT_SECONDS) || Number.POSITIVE_INFINITY,
     intervalMs: millisecondsOf('-i', values.i ?? '0'),
+    isStrict: values.strict ?? false,
     work: workOf(values, positionals),
     style: styleOf(values, isTerminal),
   };

@@ -92,10 +92,12 @@ async function print(nodes: Nodes, files: readonly SavedFile[]): Promise<void> {
   const printer = new CommandPrinter(script);
   try {
     for (const file of commands) {
+      script.slot = file.node.slot;
       const count = await printer.print(nodes.read(file)).catch((error) => failIn(file, error));
       if (count !== file.count) throw damaged(file, `it has ${count} of ${file.count} writes`);
     }
     for (const file of copies) {
+      script.slot = file.node.slot;
       warn(
         `${file.name} is a whole copy. Its commands only create missing keys, also those that were deleted since. To see the other values, replay it into an empty server.`,
       );

@@ -22,6 +22,8 @@ export class NodeError extends Error {}
 export interface Node {
   readonly name: string;
   readonly address: Address;
+  /** A slot of its shard, if that has one. */
+  readonly slot?: number | undefined;
 }
 
 export interface SavedFile {
@@ -69,11 +71,30 @@ export class Nodes {
       return inventory;
     }
     const nodes = await this.#connections.run(new ClusterAdmin({ seeds: [seed.address] }).nodes());
-    for (const { name, report, silence } of nodes) {
-      if (report === null) inventory.problems.push(`${name} may have more: ${silence}`);
-      else await this.#add(inventory, { name, address: report.address }, report.info);
+    for (const { id, primary, name, report, silence } of nodes) {
+      if (report === null) {
+        inventory.problems.push(`${name} may have more: ${silence}`);
+        continue;
+      }
+      const [slot] = nodes.find((one) => one.id === (primary ?? id))?.slots ?? [];
+      await this.#add(inventory, { name, address: report.address, slot }, report.info);
+      const duplicate = report.info.get('duplicate_address');
+      if (duplicate !== undefined) await this.#addDuplicate(inventory, duplicate, slot);
     }
     return inventory;
+  }
+
+  /** No node table lists a second process with a node's id. */
+  async #addDuplicate(inventory: Inventory, name: string, slot?: number): Promise<void> {
+    const at = name.lastIndexOf(':');
+    const address = { host: name.slice(0, at), port: Number(name.slice(at + 1)) };
+    const node = { name, address, slot };
+    try {
+      await this.#add(inventory, node, infoOf(await this.call(node, ['INFO', 'slotmesh'])));
+    } catch (error) {
+      if (!(error instanceof NodeError)) throw error;
+      inventory.problems.push(error.message);
+    }
   }
 
   async #add({ files, notes, problems }: Inventory, node: Node, info: Info): Promise<void> {

@@ -17,7 +17,7 @@ or URL of any node of a cluster, or of a standalone server.
 Example:
   slotmesh lost-writes 127.0.0.1:7000 --print > lost.txt
 
-  --print                writes them as commands for 'slotmesh cli'; read them before you replay them
+  --print                writes them as commands for 'slotmesh cli --strict'; read them before the replay
   --delete               removes their files
   --file NAME            only the files with this name; may be repeated
   --json                 the list as JSON

@@ -83,6 +83,7 @@ export class CommandPrinter {
       .map((i) => wordAt(command, i))
       .join(' ')
       .trimEnd();
+    if (start.startsWith('FUNCTION ')) await script.leadToShard();
     if (SWEEPING.test(start)) {
       this.withheldCount++;
       await script.line(['ECHO', `not replayed: ${start}`]);

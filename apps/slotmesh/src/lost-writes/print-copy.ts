@@ -35,7 +35,9 @@ export async function printCopy(
   }
   for (const code of census.libraries) {
     const isLoaded = [...(loaded?.values() ?? [])].some((one) => Buffer.compare(one, code) === 0);
-    if (!isLoaded) await script.line(['FUNCTION', 'LOAD', code]);
+    if (isLoaded) continue;
+    await script.leadToShard();
+    await script.line(['FUNCTION', 'LOAD', code]);
   }
 }
 

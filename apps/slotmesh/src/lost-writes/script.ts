@@ -1,5 +1,6 @@
 // Writes commands as lines that `slotmesh cli` reads. The lines are printable ASCII, whatever the bytes are.
 
+import { keyForSlot } from '@slotmesh/crc16-slots';
 import { quote } from '@slotmesh/prompt';
 import type { CommandArgument } from '@slotmesh/resp';
 
@@ -8,6 +9,8 @@ const PIECE_BYTES: number = 64 * 1024;
 const PLAIN = /^[!#-&(-[\]-~]+$/;
 
 export class Script {
+  /** A slot of the shard whose writes are being printed. */
+  slot: number | undefined;
   readonly #write: (text: string) => Promise<void>;
   #text = '';
   /** Null if the client may have forgotten it. */
@@ -29,8 +32,15 @@ export class Script {
   /** A client follows no redirection inside of a transaction, so a read of `key` leads it to the right node first. */
   async begin(key: Uint8Array | undefined): Promise<void> {
     if (key !== undefined) await this.line(['EXISTS', key]);
+    else await this.leadToShard();
     await this.line(['MULTI']);
     this.#isInTransaction = true;
+  }
+
+  /** For a command without a key, which no node redirects. */
+  async leadToShard(): Promise<void> {
+    if (this.slot === undefined || this.#isInTransaction) return;
+    await this.line(['EXISTS', keyForSlot(this.slot)]);
   }
 
   /** Does nothing outside of a transaction. */

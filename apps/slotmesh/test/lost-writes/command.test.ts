@@ -9,6 +9,7 @@ import {
   CommandFile,
   type HistoryEnd,
 } from '../../../../packages/server/src/lost-writes/command-file.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { dumpPath } from '../../../../scripts/testing/servers/plain-servers.ts';
 import {
@@ -74,6 +75,24 @@ describe('in a cluster', () => {
   });
 });
 
+describe('a lost function library', () => {
+  const nodes = useCluster([slotmeshNode, slotmeshNode]);
+
+  it('is loaded in its own shard', async () => {
+    const code = "#!lua\tname=lib\nredis.register_function('f',function()return(7)end)";
+    give(nodes[1], 'aa', [`FUNCTION LOAD ${code}`]);
+    const { stdout } = await lostWrites(nodes[0], '--print');
+    expect(await replay(nodes[0], stdout)).toMatchObject({ code: 0 });
+    expect(await nodes[1].call('FCALL', 'f', 0)).toBe(7);
+  });
+
+  it('fails a strict replay if it is refused inside a transaction', async () => {
+    const lines = 'MULTI\nFUNCTION LOAD bad\nEXEC\n';
+    expect(await replay(nodes[0], lines)).toMatchObject({ code: 1 });
+    expect(await slotmesh(['cli', '-p', String(nodes[0].port)], lines)).toMatchObject({ code: 0 });
+  });
+});
+
 it('prints bytes and databases, and ends a damaged transaction', async () => {
   const node = await servers.start(slotmeshNode);
   const path = give(node, 'aa', ['SET \xff"\n ', 'SELECT 2', 'MULTI', 'DEL a', "DEL 'b", 'EXEC']);
@@ -81,6 +100,24 @@ it('prints bytes and databases, and ends a damaged transaction', async () => {
   expect(await lostWrites(node, '--print')).toMatchObject({ code: 0, stdout: `${start}EXEC\n` });
   truncateSync(path, statSync(path).size - 3);
   expect(await lostWrites(node, '--print')).toMatchObject({ code: 1, stdout: `${start}DISCARD\n` });
+});
+
+it('brings back the library of a server without keys that has become a replica', async () => {
+  const [primary, node] = [
+    await servers.start(slotmeshNode, '--repl-diskless-sync-delay', '0'),
+    await servers.start(slotmeshNode, '--save', '3600 1'),
+  ];
+  await node.call(
+    'FUNCTION',
+    'LOAD',
+    "#!lua name=lib\nredis.register_function('f', function() return 7 end)",
+  );
+  await node.call('REPLICAOF', '127.0.0.1', primary.port);
+  await eventually('the library is gone', async () =>
+    expect(await node.call('FUNCTION', 'LIST')).toEqual([]),
+  );
+  await replay(primary, (await lostWrites(node, '--print')).stdout);
+  expect(await primary.call('FCALL', 'f', 0)).toBe(7);
 });
 
 it('gives an entry a new id if its stream has a later one', async () => {

@@ -14,5 +14,5 @@ export function lostWrites(node: { address: string }, ...args: string[]): Promis
 }
 
 export function replay(node: { port: number }, lines: string): Promise<Ended> {
-  return slotmesh(['cli', '-p', String(node.port)], lines);
+  return slotmesh(['cli', '--strict', '-p', String(node.port)], lines);
 }
