@@ -1,12 +1,9 @@
 // A primary that cannot serve, and has lost a replica, may have a successor without learning of it. It cannot answer MOVED, so it has to make
-// its clients ask another node. Each kind of client needs another push:
+// its clients ask another node. `client-libraries.ts` says which push each library needs. Two kinds of clients are known without a name:
 //
-//   ioredis              asks a random node of its last CLUSTER SLOTS after CLUSTERDOWN. So that reply names the failed replicas too.
-//   redis-py             asks its first node again, and the next one only after an error. So it gets an error. Before version 5 it does
-//                        not name itself, and is known by asking again on the same connection after a command was refused.
-//   node-redis 6         asks only after five seconds of failed handshakes. So its connections are closed, also during the handshake.
-//   clients that wait    send no command that could be refused: subscribers, blocked clients, and caches that wait for invalidations.
-//                        They are disconnected, again and again, because they may come back here.
+// - One that asks again on the same connection after a command was refused takes the first answer, so it gets an error.
+// - Subscribers, blocked clients, and caches that wait for invalidations send no command that could be refused. They are disconnected,
+//   again and again, because they may come back here.
 //
 // A primary with durable writes that is stuck in its start is in the same position: its keepers replace it, and it has no link to learn that.
 //
@@ -19,6 +16,7 @@ import type { Config } from '../config/config.ts';
 import type { Clocks } from '../runtime/clocks.ts';
 import type { Heartbeat } from '../runtime/heartbeat.ts';
 import type { Log } from '../runtime/host.ts';
+import { hasHabit } from './client-libraries.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import { doubtedPrimaries } from './doubted-primaries.ts';
 import type { ClusterFeature } from './features.ts';
@@ -27,9 +25,6 @@ const SWEEP_MS = 1000;
 /** redis-py removes the code, and then asks the next node only if it finds that word in the rest. */
 const ASK_ANOTHER =
   'CLUSTERDOWN This node is cut off, and answers commands with CLUSTERDOWN. Ask another node';
-export const REDIS_PY: RegExp = /^(redis|valkey)-py/;
-/** Earlier versions ask only after MOVED. Without a connection they would hang instead of reporting the error. */
-const NODE_REDIS_VERSION_MIN = 6;
 
 export interface CutOffParts {
   readonly server: {
@@ -135,7 +130,7 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   slotsRefusal(session: Session): string | null {
     const former = this.#answered.get(session) ?? this.#refusalCount;
     this.#answered.delete(session);
-    const takesFirstAnswer = REDIS_PY.test(session.libraryName);
+    const takesFirstAnswer = hasHabit(session, 'takesFirstAnswer');
     if (takesFirstAnswer && this.#isInMinorityBesideKeepers) return ASK_ANOTHER;
     if (!this.#letsClientsGo) return null;
     if (former < this.#refusalCount || takesFirstAnswer) return ASK_ANOTHER;
@@ -149,7 +144,7 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
    */
   doubtedFor(session: Session): Map<NodeIndex, NodeIndex> {
     const { topology, durable } = this.#parts.cluster;
-    const turn = REDIS_PY.test(session.libraryName) ? this.#turn++ : 0;
+    const turn = hasHabit(session, 'takesFirstAnswer') ? this.#turn++ : 0;
     const doubted = new Map<NodeIndex, NodeIndex>();
     const records = durable?.machine.liveRecords ?? [];
     for (const [primary, replicas] of doubtedPrimaries(topology, records)) {
@@ -174,7 +169,11 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   }
 
   turnsAway(session: Session): boolean {
-    return isNodeRedis(session) && session.transaction === null && this.#letsClientsGo;
+    return (
+      hasHabit(session, 'asksAfterFailedHandshakes') &&
+      session.transaction === null &&
+      this.#letsClientsGo
+    );
   }
 
   tick(): void {
@@ -191,7 +190,8 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     } else if (nowMs - this.#sweptMs < SWEEP_MS) return;
     this.#sweptMs = nowMs;
     for (const session of [...server.processor.clients]) {
-      if (onlyListens(session) || isNodeRedis(session)) session.transport.close();
+      if (onlyListens(session) || hasHabit(session, 'asksAfterFailedHandshakes'))
+        session.transport.close();
     }
   }
 
@@ -206,12 +206,4 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
 
 function onlyListens({ subscriptionCount, tracking, waitsFor }: Session): boolean {
   return subscriptionCount > 0 || tracking !== null || waitsFor?.kind === 'keys';
-}
-
-/** Frameworks add their name in brackets. */
-function isNodeRedis({ libraryName, libraryVersion }: Session): boolean {
-  return (
-    libraryName.startsWith('node-redis') &&
-    Number.parseInt(libraryVersion, 10) >= NODE_REDIS_VERSION_MIN
-  );
 }

@@ -2,7 +2,7 @@
 // every connection as a standalone server would, until that shows that it knows the cluster.
 
 import type { Session } from '@slotmesh/commands';
-import { REDIS_PY } from '../cluster/cut-off-primary.ts';
+import { hasHabit } from '../cluster/client-libraries.ts';
 import type { SentinelService } from '../cluster/feature-ports.ts';
 import type { SentinelParts } from './parts.ts';
 
@@ -48,11 +48,10 @@ export class DataClients implements SentinelService {
       this.#refusedAtMs.set(session, nowMs);
       return false;
     }
-    // node-redis asks for the slots only after MOVED.
     const hasStayed = nowMs - firstMs > IN_FLIGHT_MS_MAX;
-    if (hasStayed && session.libraryName.startsWith('node-redis')) session.knowsCluster = true;
-    // redis-py also asks when a command loses its connection. That does no harm if it is the client of a replica after all.
-    return REDIS_PY.test(session.libraryName);
+    if (hasStayed && hasHabit(session, 'asksAfterMoved')) session.knowsCluster = true;
+    // A disconnect does no harm if it is the client of a replica after all.
+    return hasHabit(session, 'asksAfterDisconnect');
   }
 
   /** As a Sentinel does with CLIENT KILL. The clients then ask for the primary again. */
