@@ -56,12 +56,12 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderO
       cluster: BASE,
       replication: [...BASE, 'clients', 'persistence'],
       migration: [...BASE, 'clients', 'cluster'],
-      definitions: [...BASE, 'cluster'],
-      copies: [...BASE, 'cluster', 'persistence', 'lost-writes', 'replication'],
-      durable: [...BASE, 'cluster', 'persistence', 'replication', 'migration'],
-      'single-shard': [...BASE, 'cluster', 'replication', 'migration'],
-      sentinel: [...BASE, 'clients', 'cluster', 'replication'],
-      automation: [...BASE, 'cluster', 'replication', 'durable'],
+      'features/definitions': [...BASE, 'cluster'],
+      'features/copies': [...BASE, 'cluster', 'persistence', 'lost-writes', 'replication'],
+      'features/durable': [...BASE, 'cluster', 'persistence', 'replication', 'migration'],
+      'features/single-shard': [...BASE, 'cluster', 'replication', 'migration'],
+      'features/sentinel': [...BASE, 'clients', 'cluster', 'replication'],
+      'features/automation': [...BASE, 'cluster', 'replication', 'features/durable'],
     },
   ],
   [
@@ -109,8 +109,14 @@ function checkPackage(one: Package, order: ReadonlyMap<string, readonly string[]
   const findings: Finding[] = [];
   const src = `${one.directory}/src`;
   const graph = new Map(order);
+  // A row may name a folder with its parent.
+  const partsOf = (path: string): string[] => {
+    const parts = path.split('/');
+    const nested = parts.slice(0, 2).join('/');
+    return order.has(nested) ? [nested, ...parts.slice(2)] : parts;
+  };
   for (const { path: file, imports } of one.sources) {
-    const from = posix.relative(src, file).split('/');
+    const from = partsOf(posix.relative(src, file));
     if (from.length === 1 || ENTRIES.has(from[0])) continue;
     const allowed = order.get(from[0]);
     if (allowed === undefined) {
@@ -123,7 +129,7 @@ function checkPackage(one: Package, order: ReadonlyMap<string, readonly string[]
     }
     for (const { specifier, line } of imports) {
       if (!specifier.startsWith('.')) continue;
-      const to = posix.join(...from.slice(0, -1), specifier).split('/');
+      const to = partsOf(posix.join(...from.slice(0, -1), specifier));
       if (to[0] !== from[0]) {
         if (allowed.includes(to[0])) continue;
         findings.push({ file, line, message: `${from[0]} may not import ${to[0]}` });

@@ -1,7 +1,7 @@
 // The data that a server starts with: those of the append-only file or of the RDB file, and the replication history that they belong to.
 
 import { primaryAddress } from './config/table/special-kinds.ts';
-import { CopyGuard } from './copies/copy-guard.ts';
+import { CopyGuard } from './features/copies/copy-guard.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { LoadedData } from './persistence/persistence.ts';
 import type { Host, Log } from './runtime/host.ts';

@@ -2,19 +2,26 @@
 
 import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { NodeIndex } from '@slotmesh/topology';
-import { Automation } from './automation/automation.ts';
-import type { AutomationParts } from './automation/parts.ts';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';
 import type { CopiesPort } from './cluster/copies-port.ts';
 import { CutOffPrimary } from './cluster/cut-off-primary.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
-import { CopyGuard, type CopyGuardParts } from './copies/copy-guard.ts';
-import { hasHistoryOf } from './copies/shard-history.ts';
-import { DefinitionSync, type DefinitionSyncParts } from './definitions/definition-sync.ts';
-import { DurableShard } from './durable/durable-shard.ts';
-import type { DurableParts } from './durable/parts.ts';
+import { Automation } from './features/automation/automation.ts';
+import type { AutomationParts } from './features/automation/parts.ts';
+import { CopyGuard, type CopyGuardParts } from './features/copies/copy-guard.ts';
+import { hasHistoryOf } from './features/copies/shard-history.ts';
+import {
+  DefinitionSync,
+  type DefinitionSyncParts,
+} from './features/definitions/definition-sync.ts';
+import { DurableShard } from './features/durable/durable-shard.ts';
+import type { DurableParts } from './features/durable/parts.ts';
+import type { SentinelParts } from './features/sentinel/parts.ts';
+import { Sentinel } from './features/sentinel/sentinel.ts';
+import { growDatabases } from './features/single-shard/settings.ts';
+import { SingleShard, type SingleShardParts } from './features/single-shard/single-shard.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { ReplyBarrier } from './replies/reply-barrier.ts';
 import { RoleChanges } from './role-changes.ts';
@@ -22,11 +29,7 @@ import { sumOver } from './runtime/database-sums.ts';
 import { newRandom } from './runtime/random.ts';
 import { StartError } from './runtime/start-error.ts';
 import { firstPort } from './security/node-ports.ts';
-import type { SentinelParts } from './sentinel/parts.ts';
-import { Sentinel } from './sentinel/sentinel.ts';
 import type { ServerOptions, ServerParts } from './server-parts.ts';
-import { growDatabases } from './single-shard/settings.ts';
-import { SingleShard, type SingleShardParts } from './single-shard/single-shard.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 
 const PORT_MAX = 65_535;

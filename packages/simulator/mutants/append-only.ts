@@ -312,7 +312,7 @@ export const APPEND_ONLY: readonly Mutant[] = [
       },
       // Otherwise it would step down when the replica asks for data.
       {
-        file: 'server/src/copies/copy-guard.ts',
+        file: 'server/src/features/copies/copy-guard.ts',
         find: '(isInTime || core.withholdsData);',
         replace: 'isInTime && core.withholdsData;',
       },

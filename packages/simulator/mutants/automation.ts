@@ -4,7 +4,7 @@ import type { ActorSetting, SimulationOptions } from '../src/options.ts';
 import type { Mutant } from './mutant.ts';
 
 const RULES = 'migration/src/operator/automation';
-const NODE = 'server/src/automation';
+const NODE = 'server/src/features/automation';
 const source = 'docs/self-managing.md';
 
 const LOST_VOLUMES: ActorSetting = { name: 'lost-volume', everyMs: 1500, options: {} };

@@ -18,7 +18,7 @@ export const CLONES: readonly Mutant[] = [
       'A clone confirms writes under the data id of its original, which leads later without them.',
     edits: [
       {
-        file: 'server/src/durable/data-identity.ts',
+        file: 'server/src/features/durable/data-identity.ts',
         find: 'const ids = [...this.formerIds, this.id];',
         replace: 'if (this.#id !== null) return; const ids = [...this.formerIds, this.id];',
       },

@@ -11,7 +11,7 @@ export const DEFINITIONS: readonly Mutant[] = [
       'A change of a user counts as a new creation, so it beats a deletion that its node has missed.',
     edits: [
       {
-        file: 'server/src/definitions/entries.ts',
+        file: 'server/src/features/definitions/entries.ts',
         find: 'const isChange = text !== null && old !== undefined && old.text !== null;',
         replace: 'const isChange = false;',
       },
@@ -28,7 +28,7 @@ export const DEFINITIONS: readonly Mutant[] = [
       'A replica takes the entries for loaded, so after a failover it lacks what its primary had missed.',
     edits: [
       {
-        file: 'server/src/definitions/synced-definitions.ts',
+        file: 'server/src/features/definitions/synced-definitions.ts',
         find: 'this.#appliedRevision = -1;',
         replace: 'this.#appliedRevision = this.table.revision;',
       },

@@ -4,7 +4,7 @@ import type { SimulationOptions } from '../src/options.ts';
 import type { Edit, Mutant } from './mutant.ts';
 
 const RULES = 'durability/src';
-const SERVER = 'server/src/durable';
+const SERVER = 'server/src/features/durable';
 const REPLIES = 'commands/src/services/propagation/durable-replies.ts';
 
 /** Runs with these faults alone, each about every two seconds. The first shard has two replicas. */
@@ -540,7 +540,7 @@ const ROWS: readonly Row[] = [
     breaks: 'A single shard refuses commands across slots while it knows a primary without slots.',
     edits: [
       {
-        file: 'server/src/single-shard/single-shard.ts',
+        file: 'server/src/features/single-shard/single-shard.ts',
         find: 'const isOneShard = isClosed &&',
         replace:
           'const isOneShard = [...topology.nodes()].filter((node) => topology.isPrimary(node)).length === 1 && isClosed &&',

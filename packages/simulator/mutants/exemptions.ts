@@ -259,12 +259,12 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     breaks: 'A definition that was deleted and created again is deleted after a restart.',
     edits: [
       {
-        file: 'server/src/definitions/entries.ts',
+        file: 'server/src/features/definitions/entries.ts',
         find: '(old?.bornMs ?? ADOPTED) + 1), 0);',
         replace: '(old?.bornMs ?? ADOPTED) + 1), old ? 1 : 0);',
       },
       {
-        file: 'server/src/definitions/definition-sync.ts',
+        file: 'server/src/features/definitions/definition-sync.ts',
         find: 'parseFile(bytes);',
         replace:
           'parseFile(bytes); for (const one of entries) if (typeof one === "object" && one.changedMs === 1) Object.assign(one, { text: null });',

@@ -3,7 +3,7 @@
 import type { Mutant } from './mutant.ts';
 import { enduring } from './settings.ts';
 
-const GUARD = 'server/src/copies/copy-guard.ts';
+const GUARD = 'server/src/features/copies/copy-guard.ts';
 const VOLUMES = {
   nodes: 3,
   voters: 1,

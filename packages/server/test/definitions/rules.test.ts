@@ -1,13 +1,17 @@
 import { seededRandom } from '@slotmesh/machine';
 import { describe, expect, it } from 'vitest';
-import { DEFINITIONS_MAX, DELETIONS_MAX, EntryTable } from '../../src/definitions/entries.ts';
-import { Exchange } from '../../src/definitions/exchange.ts';
+import {
+  DEFINITIONS_MAX,
+  DELETIONS_MAX,
+  EntryTable,
+} from '../../src/features/definitions/entries.ts';
+import { Exchange } from '../../src/features/definitions/exchange.ts';
 import {
   decodeMessage,
   encodeMessage,
   formatFile,
   parseFile,
-} from '../../src/definitions/formats.ts';
+} from '../../src/features/definitions/formats.ts';
 
 let lastId = 0;
 /** Ids whose XOR is not 0 by accident. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../src/definitions/entries.ts';
-import { formatFile, parseFile } from '../../src/definitions/formats.ts';
+import type { Entry } from '../../src/features/definitions/entries.ts';
+import { formatFile, parseFile } from '../../src/features/definitions/formats.ts';
 import { NODE_TIMEOUT_MS, OFF, SETTLE_MS, Site } from './site.ts';
 
 const ALICE = 'ACL SETUSER alice on >secret ~* +@all';

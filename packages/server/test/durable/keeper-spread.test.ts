@@ -1,7 +1,7 @@
 // The keepers of all shards are spread over machines, zones and nodes.
 
 import { afterEach, expect, it, vi } from 'vitest';
-import { KeeperBurdens } from '../../src/durable/keeper-burdens.ts';
+import { KeeperBurdens } from '../../src/features/durable/keeper-burdens.ts';
 import { DurableCluster } from '../support/durable-cluster.ts';
 
 afterEach(() => vi.restoreAllMocks());

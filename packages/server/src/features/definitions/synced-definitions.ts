@@ -1,0 +1,265 @@
+// One kind of definitions while the cluster keeps it equal: joins the table, its file, the exchange with the members, and what this node
+// has loaded. The table is the truth. A command records its change there first, and the store follows the table whenever it may.
+
+import type { DefinitionKind, DefinitionStore, SharedDefinitions } from '@slotmesh/commands';
+import type { HeldReplies } from '../../replies/position-waits.ts';
+import { fileFailureText } from '../../runtime/error-text.ts';
+import type { FileFailure, Host, Log } from '../../runtime/host.ts';
+import type { ReplacedFile } from '../../runtime/replaced-file.ts';
+import { type Changes, compareEntries, type Entry, EntryTable, ID_BYTES } from './entries.ts';
+import { Exchange, type Send } from './exchange.ts';
+import { type DefinitionMessage, formatFile } from './formats.ts';
+
+/** The reply to a change waits this long at most for members that answer but have not confirmed. */
+const CONFIRM_MS_MAX = 1000;
+/** A definition that could not be loaded is tried again after this time. */
+const RETRY_MS = 10_000;
+const LOGGED_NAMES_MAX = 10;
+
+/** What this node knows of its cluster. */
+export interface Membership {
+  /** It has no slots and knows no other node: it is new, or has been reset. */
+  readonly isAlone: boolean;
+  /** It has started, and has not compared its definitions yet. */
+  readonly isComparing: boolean;
+  /** The ids of the other members. */
+  members(): readonly string[];
+  isReachable(member: string): boolean;
+}
+
+export interface SyncedDefinitionsParts {
+  readonly kind: DefinitionKind;
+  readonly host: Host;
+  readonly log: Log;
+  readonly file: ReplacedFile;
+  /** The content of the file. */
+  readonly entries: readonly Entry[];
+  readonly store: DefinitionStore;
+  /** Whether the cluster's rules let this node change the store now. */
+  readonly mayApply: () => boolean;
+  readonly membership: Membership;
+  readonly send: Send;
+  /** Has {@link SyncedDefinitions.update} called after this turn. */
+  readonly wake: () => void;
+}
+
+interface Held {
+  readonly replies: HeldReplies;
+  readonly position: number;
+  readonly untilMs: number;
+}
+
+export class SyncedDefinitions implements SharedDefinitions {
+  readonly table: EntryTable;
+  readonly exchange: Exchange;
+  /** Why definitions are not the same here as in the table, by their names. */
+  refusals: ReadonlyMap<string, string> = new Map();
+  readonly #parts: SyncedDefinitionsParts;
+  #held: Held[] = [];
+  /** The revisions of the table that the file was asked to save, and that the store has followed. */
+  #savingRevision: number;
+  #appliedRevision = -1;
+  #appliedMs = 0;
+  #writtenDigest: string;
+  #wasAlone: boolean | null = null;
+  #hasFailedToSave = false;
+
+  constructor(parts: SyncedDefinitionsParts) {
+    const { host, file, entries, send } = parts;
+    this.#parts = parts;
+    this.table = new EntryTable(() => host.randomBytes(ID_BYTES).reduce((id, b) => 256 * id + b));
+    this.table.merge(entries);
+    this.#savingRevision = this.table.revision;
+    this.#writtenDigest = this.table.digest;
+    this.exchange = new Exchange(this.table, send);
+    file.attach({
+      content: () => {
+        this.#writtenDigest = this.table.digest;
+        return formatFile(this.table.all());
+      },
+      saved: () => this.#saved(),
+      failed: (failure) => this.#saveFailed(failure),
+    });
+  }
+
+  get saveError(): string | null {
+    const { failure } = this.#parts.file;
+    return failure === null ? null : fileFailureText(failure);
+  }
+
+  // ---- what commands ask -------------------------------------------------------------------------------------------
+
+  get names(): readonly string[] {
+    return this.table.all().flatMap(({ name, text }) => (text === null ? [] : [name]));
+  }
+
+  knows(name: string): boolean {
+    return this.table.get(name) !== undefined;
+  }
+
+  record(changes: Changes): string | null {
+    const { kind, host, membership, wake } = this.#parts;
+    const { table, saveError } = this;
+    if (membership.isComparing)
+      return `This node has not compared its ${kind} with the cluster yet`;
+    if (saveError !== null) return `This node cannot save the ${kind} of the cluster: ${saveError}`;
+    const limit = table.exceededLimit(changes);
+    if (limit !== null) return `cluster-sync-${kind} allows at most ${limit}`;
+    this.followMembership();
+    if (membership.isAlone) table.adopt(changes);
+    else table.change(changes, Math.floor(host.time.wallMs()));
+    this.#save();
+    wake();
+    return null;
+  }
+
+  /** Has the replies to a change wait until it is saved here, and on the members that answer. */
+  hold(replies: HeldReplies): void {
+    const { file, host, wake } = this.#parts;
+    const untilMs = host.time.monotonicMs() + CONFIRM_MS_MAX;
+    this.#held.push({ replies, position: file.position, untilMs });
+    wake();
+  }
+
+  // ---- events ------------------------------------------------------------------------------------------------------
+
+  receive(member: string, message: DefinitionMessage): void {
+    const { host, wake } = this.#parts;
+    this.followMembership();
+    this.exchange.receive(host.time.monotonicMs(), member, message);
+    if (this.table.revision !== this.#savingRevision) this.update();
+    else if (this.#held.length > 0) wake();
+  }
+
+  /** Does whatever is due. */
+  update(): void {
+    const { host, membership } = this.#parts;
+    const nowMs = host.time.monotonicMs();
+    this.followMembership();
+    this.#apply(nowMs);
+    this.#save();
+    this.exchange.tick(nowMs, membership.members());
+    if (this.#held.length > 0) this.#release(nowMs);
+  }
+
+  /** To be called when the node may have joined or left a cluster. */
+  followMembership(): void {
+    const { host, membership } = this.#parts;
+    const { isAlone } = membership;
+    if (isAlone === this.#wasAlone) return;
+    this.#wasAlone = isAlone;
+    if (isAlone) this.table.leave();
+    else this.table.join(Math.floor(host.time.wallMs()));
+  }
+
+  /** Something other than the table may have changed the store, such as the stream of a primary. */
+  distrustStore(): void {
+    this.#appliedRevision = -1;
+  }
+
+  /** The kind is not kept equal any more. Replies that waited are true as they are: their change is made on this node. */
+  end(): void {
+    for (const { replies } of this.#held.splice(0)) replies.release();
+  }
+
+  // ---- the store ---------------------------------------------------------------------------------------------------
+
+  #apply(nowMs: number): void {
+    const { store, mayApply } = this.#parts;
+    const { table } = this;
+    if (!store.isWritable || !mayApply()) {
+      this.distrustStore();
+      this.refusals = new Map();
+      return;
+    }
+    const retries = this.refusals.size > 0 && nowMs - this.#appliedMs >= RETRY_MS;
+    if (table.revision === this.#appliedRevision && !retries) return;
+    const before = store.list();
+    const tooLarge = this.#adopt(before);
+    const newestFirst = table.all().sort((a, b) => compareEntries(b, a));
+    const refusals = store.apply(new Map(newestFirst.map(({ name, text }) => [name, text])));
+    this.#report(before, new Map([...tooLarge, ...refusals]));
+    this.#appliedRevision = table.revision;
+    this.#appliedMs = nowMs;
+  }
+
+  /** Gives entries to the definitions that have none. Returns the reason for each that cannot have one. */
+  #adopt(own: ReadonlyMap<string, string>): Map<string, string> {
+    const { store, host, membership } = this.#parts;
+    const refusals = new Map<string, string>();
+    for (const [name, text] of own) {
+      if (this.knows(name) || store.isBuiltIn?.(name, text)) continue;
+      const change = new Map([[name, text]]);
+      const limit = this.table.exceededLimit(change);
+      if (limit === null) this.table.adopt(change);
+      else refusals.set(name, `The limit is ${limit}`);
+    }
+    if (!membership.isAlone) this.table.join(Math.floor(host.time.wallMs()));
+    return refusals;
+  }
+
+  #report(before: ReadonlyMap<string, string>, refusals: ReadonlyMap<string, string>): void {
+    const { kind, store, log } = this.#parts;
+    const after = store.list();
+    const groups = {
+      added: [...after.keys()].filter((name) => !before.has(name)),
+      replaced: [...after.keys()].filter(
+        (name) => (before.get(name) ?? after.get(name)) !== after.get(name),
+      ),
+      deleted: [...before.keys()].filter((name) => !after.has(name)),
+    };
+    for (const [verb, names] of Object.entries(groups)) {
+      if (names.length > 0) log.notice(`cluster-sync-${kind} has ${verb} ${listed(names)}`);
+    }
+    for (const [name, reason] of refusals) {
+      if (this.refusals.has(name)) continue;
+      log.warning(`cluster-sync-${kind} leaves ${listed([name])} out: ${JSON.stringify(reason)}`);
+    }
+    this.refusals = refusals;
+  }
+
+  // ---- the file ----------------------------------------------------------------------------------------------------
+
+  #save(): void {
+    if (this.table.revision === this.#savingRevision) return;
+    this.#savingRevision = this.table.revision;
+    this.#parts.file.save();
+  }
+
+  #saved(): void {
+    const { file, log, wake } = this.#parts;
+    if (this.#hasFailedToSave) log.warning(`${file.path} can be saved again`);
+    this.#hasFailedToSave = false;
+    this.exchange.saved(this.#writtenDigest);
+    wake();
+  }
+
+  #saveFailed(failure: FileFailure): void {
+    const { kind, file, log, wake } = this.#parts;
+    wake();
+    if (this.#hasFailedToSave) return;
+    this.#hasFailedToSave = true;
+    log.warning(
+      `Can't save ${file.path}: ${fileFailureText(failure)}. ` +
+        `Until it can be saved this node refuses changes of ${kind}, and confirms none of other nodes.`,
+    );
+  }
+
+  #release(nowMs: number): void {
+    const { file, membership } = this.#parts;
+    const isConfirmed = !this.exchange.lagging.some((member) => membership.isReachable(member));
+    for (const held of this.#held.splice(0)) {
+      const isSaved = held.position <= file.savedPosition;
+      if (!isSaved && file.failure !== null) held.replies.refuse();
+      else if (isSaved && (isConfirmed || nowMs >= held.untilMs)) held.replies.release();
+      else this.#held.push(held);
+    }
+  }
+}
+
+/** Names come from clients, so they are quoted. */
+function listed(names: readonly string[]): string {
+  const shown = names.slice(0, LOGGED_NAMES_MAX).map((name) => JSON.stringify(name));
+  const more = names.length - shown.length;
+  return shown.join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
