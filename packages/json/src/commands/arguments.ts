@@ -15,16 +15,18 @@ export const OPTIONAL: Argument<Uint8Array | undefined> = arg.optional(arg.bytes
 /** Options, or the surplus arguments that RedisJSON ignores. */
 export const REST: Argument<Uint8Array[] | undefined> = arg.optional(arg.many(arg.bytes()));
 
-export const NEWER_PATHS = 'ReJSON-paths';
+/** Release 0.5.0 has another name, because it would send us commands whose paths have two meanings. */
+export const NEWER_PATHS = 'ReJSON-paths-2';
 
 /**
  * The path of a write. Redis skips a command of its primary that it cannot parse, so only replicas that announce it get a path that is not portable.
- * A server that cannot ask for that sends the effects of a command that has read the time.
+ * A path with two meanings goes to no replica and no file: a server sends the effects of a command that has read the time.
  */
 export function writePathOf(source: Uint8Array | undefined, budget: Budget, call: Call): Path {
   const path = parsePath(source, budget);
   if (path.isPortable) return path;
-  if (call.usesFeature !== undefined) call.usesFeature(NEWER_PATHS);
+  const hasTwoMeanings = path.older !== null && !call.isReplayed;
+  if (call.usesFeature !== undefined && !hasTwoMeanings) call.usesFeature(NEWER_PATHS);
   else void call.nowMs;
   return path;
 }

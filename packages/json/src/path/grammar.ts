@@ -140,7 +140,8 @@ export class PathParser {
       length === word?.length
         ? hasBlank && !'.,=!<>&|)]'.includes(next)
         : length === 1 && '+-*/%'.includes(first) && /[\d@$(]/.test(next);
-    if (!isOperator) return [segment];
+    if (!isOperator || input.dialect === '8.8') return [segment];
+    if (next === '[') input.hasOperatorOrMember = true;
     input.at = start;
     return [];
   }
@@ -216,13 +217,13 @@ export class PathParser {
       const isFalse =
         left.kind === 'literal' && left.value.kind === 'boolean' && !left.value.isTrue;
       if (isFalse) input.isAmbiguous = true;
-      return { kind: 'exists', operand: isFalse && !input.prefersNewer ? CURRENT : left };
+      return { kind: 'exists', operand: isFalse && input.dialect !== '8.10' ? CURRENT : left };
     }
     const right = this.#sum(null);
     if (operator === '=~') {
       // Redis 8.8 matches nothing if the text is a literal, or if the expression needs escapes.
       if (left.kind === 'literal' || needsEscapes(right)) input.isAmbiguous = true;
-      if (left.kind === 'literal' && !input.prefersNewer) return NEVER;
+      if (left.kind === 'literal' && input.dialect !== '8.10') return NEVER;
     }
     return { kind: 'compare', operator, left, right };
   }

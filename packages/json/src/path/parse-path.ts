@@ -2,6 +2,7 @@
 //
 // Redis 8.10 gives a few paths of 8.8 another meaning: `$.a~` is the member "a~" in 8.8, and the names inside "a" in 8.10. Programs and
 // append-only files rely on the older meaning. So the newer one applies only if the path has other syntax that 8.8 lacks.
+// `@ in [1]` is the exception. Our releases have stored it with both meanings, so such a path keeps both.
 
 import { CommandError } from '@slotmesh/extension';
 import { Output } from '../buffers.ts';
@@ -9,7 +10,7 @@ import { type Budget, PATH_BYTES_MAX } from '../limits.ts';
 import { checkUtf8 } from '../text/strings.ts';
 import { DOT, MINUS, OPEN_ARRAY } from '../text/syntax.ts';
 import { PathParser } from './grammar.ts';
-import type { Expression, Path, Query } from './path.ts';
+import type { Expression, Path, Query, SegmentList } from './path.ts';
 import {
   DOLLAR,
   isBlank,
@@ -26,6 +27,7 @@ const ROOT: Query = {
   isLegacy: false,
   isSingular: true,
   isPortable: true,
+  older: null,
   segments: [],
   computed: null,
 };
@@ -56,15 +58,31 @@ export function parseQuery(bytes: Uint8Array | undefined, budget: Budget): Query
     throw new CommandError(`ERR the path is longer than ${PATH_BYTES_MAX} bytes`);
   }
   const isLegacy = isLegacyPath(bytes);
-  const scanner = new Scanner(isLegacy ? withRoot(bytes) : bytes, false);
-  const older = new PathParser(scanner, budget).parse();
+  const scanner = new Scanner(isLegacy ? withRoot(bytes) : bytes, 'usual');
+  let usual: Expression;
+  try {
+    usual = new PathParser(scanner, budget).parse();
+  } catch (error) {
+    const older = readAsMembers(scanner, budget);
+    if (older === null) throw error;
+    return queryOf(older, isLegacy, false);
+  }
   if (scanner.isNewer) checkUtf8(bytes);
   const isRooted = isLegacy && isRootedSince810(bytes);
-  if (!scanner.isAmbiguous && !isRooted) return queryOf(older, isLegacy, !scanner.isNewer);
+  if (!scanner.isAmbiguous && !isRooted) return queryOf(usual, isLegacy, !scanner.isNewer);
 
-  const again = new PathParser(new Scanner(isRooted ? bytes : scanner.bytes, true), budget);
-  if (scanner.isNewer) return queryOf(again.parse(), isLegacy && !isRooted, false);
-  return { ...queryOf(older, isLegacy, false), computed: computationOf(again) };
+  const again = new PathParser(new Scanner(isRooted ? bytes : scanner.bytes, '8.10'), budget);
+  if (!scanner.isNewer) {
+    // Redis 8.10 refuses some valid paths of 8.8, such as `$.a~.b`.
+    const newer = tryParse(again);
+    return { ...queryOf(usual, isLegacy, false), computed: newer?.kind === 'root' ? null : newer };
+  }
+  const older = readAsMembers(scanner, budget);
+  const newer = older === null ? again.parse() : (tryParse(again) ?? older);
+  if (newer === older) return queryOf(newer, isLegacy, false);
+  const query = queryOf(newer, isLegacy && !isRooted, false);
+  if (older === null || isPath(query)) return { ...query, older };
+  return { ...queryOf(older, isLegacy, false), computed: newer };
 }
 
 export function isPath(query: Query): query is Query & Path {
@@ -73,17 +91,30 @@ export function isPath(query: Query): query is Query & Path {
 
 function queryOf(expression: Expression, isLegacy: boolean, isPortable: boolean): Query {
   if (expression.kind !== 'root') {
-    return { isLegacy, isSingular: false, isPortable, segments: null, computed: expression };
+    return {
+      isLegacy,
+      isSingular: false,
+      isPortable,
+      older: null,
+      segments: null,
+      computed: expression,
+    };
   }
   const { isSingular, segments } = expression;
-  return { isLegacy, isSingular, isPortable, segments, computed: null };
+  return { isLegacy, isSingular, isPortable, older: null, segments, computed: null };
 }
 
-/** What Redis 8.10 computes for a valid path of 8.8, if anything. It refuses some of them, such as `$.a~.b`. */
-function computationOf(parser: PathParser): Expression | null {
+/** The path with `@.in[1]` for `@ in [1]`. Null if `first` has met no such part, or if Redis 8.8 refuses the path. */
+function readAsMembers(first: Scanner, budget: Budget): (Expression & SegmentList) | null {
+  if (!first.hasOperatorOrMember) return null;
+  const scanner = new Scanner(first.bytes, '8.8');
+  const expression = tryParse(new PathParser(scanner, budget));
+  return expression?.kind === 'root' && !scanner.isNewer ? expression : null;
+}
+
+function tryParse(parser: PathParser): Expression | null {
   try {
-    const expression = parser.parse();
-    return expression.kind === 'root' ? null : expression;
+    return parser.parse();
   } catch (error) {
     if (error instanceof CommandError) return null;
     throw error;

@@ -14,6 +14,8 @@ export interface Path extends SegmentList {
   readonly isLegacy: boolean;
   /** Redis 8.8, Redis 8.10 and our earlier releases all read it as we do. */
   readonly isPortable: boolean;
+  /** What Redis 8.8 and release 0.4.0 select, if they accept the path and take an operator in it for a member. */
+  readonly older: SegmentList | null;
 }
 
 /** What GET, MGET and RESP take: a path, a computation, or a text such as `$.a~` that can be read as both. */

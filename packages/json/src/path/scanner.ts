@@ -41,20 +41,24 @@ const INDEX_MAX = 2 ** 30 - 1;
 /** Longer than the name of any function or operator. */
 const WORD_BYTES_MAX = 32;
 
+/** Whose meaning applies where Redis 8.8 and 8.10 differ. `usual` is that of 8.8, except that `@ in [1]` has an operator. */
+type Dialect = '8.8' | 'usual' | '8.10';
+
 export class Scanner {
   readonly bytes: Uint8Array;
-  /** Read as Redis 8.10 does where it differs from 8.8. */
-  readonly prefersNewer: boolean;
+  readonly dialect: Dialect;
   at = 0;
   /** The path has syntax that Redis 8.8 lacks. */
   isNewer = false;
   /** Redis 8.8 accepts a part of the path, but not every server gives it the same meaning. */
   isAmbiguous = false;
+  /** It has a part such as `@ in [1]`, which is `@.in[1]` in Redis 8.8. */
+  hasOperatorOrMember = false;
   #nesting = 0;
 
-  constructor(bytes: Uint8Array, prefersNewer: boolean) {
+  constructor(bytes: Uint8Array, dialect: Dialect) {
     this.bytes = bytes;
-    this.prefersNewer = prefersNewer;
+    this.dialect = dialect;
   }
 
   peek(): number {
@@ -99,7 +103,7 @@ export class Scanner {
       if (byte > TILDE) this.isNewer = true;
       else if (byte === TILDE) {
         this.isAmbiguous = true;
-        if (this.prefersNewer && !isNameByte(this.bytes[this.at + 1] ?? END)) return;
+        if (this.dialect === '8.10' && !isNameByte(this.bytes[this.at + 1] ?? END)) return;
       }
       this.at++;
     }

@@ -26,11 +26,21 @@ export function firstMatch(document: Document, path: SegmentList): Node | null {
 
 export function forEachMatch(document: Document, path: Path, visit: (node: Node) => void): void {
   const root = rootOf(document);
-  new Search().walk(root, path.segments, 0, root, (node) => {
+  new Search().walk(root, meaningOf(path, document).segments, 0, root, (node) => {
     document.budget.countMatch();
     visit(node);
     return false;
   });
+}
+
+/**
+ * A file or a stream does not say which meaning its writer gave a path. But it has only writes that matched something. So the older
+ * meaning applies to such a write, unless it has no match.
+ */
+function meaningOf(path: Path, document: Document): SegmentList {
+  const { older } = path;
+  if (older === null || document.budget.isLimited) return path;
+  return firstMatch(document, older) === null ? path : older;
 }
 
 /** The values of an expression such as `$.a.length()`. */
