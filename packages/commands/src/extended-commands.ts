@@ -8,6 +8,7 @@ import { checkExtensions } from './extensions/check-extension.ts';
 import { rowsOf } from './extensions/command-rows.ts';
 import { registrationOf } from './extensions/extension-type.ts';
 import { handlerOf } from './extensions/handler.ts';
+import { declarationOf, featuresOf, layoutVersionOf } from './extensions/later-fields.ts';
 import { PATCH_ROW, patchCommand } from './extensions/patch.ts';
 import { SERVED_COMMANDS, servedCommands } from './served-commands.ts';
 import { COLLECTION_TYPES, DATA_TYPES } from './types/index.ts';
@@ -34,11 +35,12 @@ export function commandsWith(extensions: readonly Extension[]): ServedCommands {
 }
 
 /** What a replica announces for an extension: its name, its features, and each version that its types read. */
-export function announcedNames({ name, features = [], types = [] }: Extension): string[] {
+export function announcedNames(extension: Extension): string[] {
+  const { name, types = [] } = extension;
   return [
     name,
-    ...features,
-    ...types.flatMap((type) => versionedNames(type.name, type.version ?? 0)),
+    ...featuresOf(extension),
+    ...types.flatMap((type) => versionedNames(type.name, layoutVersionOf(type))),
   ];
 }
 
@@ -49,7 +51,7 @@ function build(extensions: readonly Extension[]): ServedCommands {
   checkExtensions(extensions, kinds.length);
   const added = extensions
     .flatMap(({ name, types = [] }) => types.map((type) => ({ name, type })))
-    .map(({ name, type }, i) => registrationOf(type, name, kinds[i]));
+    .map(({ name, type }, i) => registrationOf(declarationOf(type), name, kinds[i]));
   const handlers = extensions.flatMap(({ name, commands }) =>
     commands.map((one) => [one.name.toLowerCase().replace(' ', '|'), handlerOf(one, name)]),
   );

@@ -21,6 +21,8 @@ export interface Extension {
 /** Completes an extension. A file for `loadmodule` exports it as its default. */
 export function defineExtension(extension: Omit<Extension, 'apiVersion'>): Extension {
   // A server that knows only 1 would store the values without their versions.
-  const hasVersions = extension?.types?.some?.((type) => type?.version !== undefined);
+  const hasVersions = extension?.types?.some?.(
+    (type) => Number.isInteger(type?.version) && Number(type.version) <= 31,
+  );
   return { apiVersion: (hasVersions ? 2 : 1) as 1, ...extension };
 }

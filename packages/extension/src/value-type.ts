@@ -8,12 +8,13 @@ export interface ValueType {
   readonly name: string;
   /**
    * The version of the layout, from 1 to 31. Raise it when earlier code would misread a value. Each value carries the version that has
-   * last changed it, and a node with a lower one never gets it. A type without a version counts as 0.
+   * last changed it, and a node with a lower one never gets it. A type without such a number counts as 0.
    */
   readonly version?: number;
   /**
    * Fills the empty `value` from one that an earlier version has stored. It runs when a handler opens such a value, so handlers see only
-   * the present layout. `edit` stores the result. Without this function they get the old bytes. A type with `rdb` cannot have it.
+   * the present layout. `edit` stores the result. Without this function they get the old bytes. It is not called for a type with `rdb` or without a
+   * version, or if it has only one parameter.
    */
   upgrade?(old: StoredValue, value: WritableStoredValue, oldVersion: number): void;
   /**

@@ -3,7 +3,6 @@
 import { ACL_CATEGORIES, COMMANDS } from '@slotmesh/command-table';
 import type { Argument, Command, Extension, NamedArguments, ValueType } from '@slotmesh/extension';
 import { PARTIAL_VERSION } from '@slotmesh/rdb/internal';
-import { VERSION_MAX } from './blob-value.ts';
 import { isVarying, leavesOf } from './command-rows.ts';
 import { PATCH_ROW } from './patch.ts';
 
@@ -66,26 +65,11 @@ function checkExtension({ apiVersion, version = 1, category, commands, types = [
 
 function checkType(type: ValueType): void {
   demand(matches(type?.name, /^[\w-]{9}$/), 'its name needs exactly nine letters, digits, - or _');
-  checkVersion(type);
   if (type.rdb === undefined) return;
   const { version, save, load } = type.rdb;
   const isVersion = Number.isInteger(version) && version >= 0 && version < PARTIAL_VERSION;
   demand(isVersion, `rdb.version must be from 0 to ${PARTIAL_VERSION - 1}`);
   demand(typeof save === 'function' && typeof load === 'function', 'rdb needs save and load');
-}
-
-function checkVersion({ version = 0, upgrade, rdb }: ValueType): void {
-  const isVersion = Number.isInteger(version) && version >= 0 && version <= VERSION_MAX;
-  demand(isVersion, `its version must be a whole number up to ${VERSION_MAX}`);
-  if (upgrade === undefined) return;
-  demand(
-    typeof upgrade === 'function' && version > 0,
-    'upgrade must be a function, and needs a version',
-  );
-  demand(
-    rdb === undefined,
-    'a type with rdb cannot have upgrade: its handlers must read all layouts',
-  );
 }
 
 function checkCommand(command: Command): void {

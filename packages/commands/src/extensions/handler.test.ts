@@ -395,9 +395,6 @@ const withArgs = (args, name = 'try') => ({
 test.each([
   [{ name: 'a b' }, 'needs a name'],
   [{ apiVersion: 3 }, 'apiVersion is 3'],
-  [{ types: [{ name: 'some-type', version: 32 }] }, 'up to 31'],
-  [{ types: [{ name: 'some-type', upgrade() {} }] }, 'needs a version'],
-  [{ types: [{ name: 'some-type', version: 1, upgrade() {}, rdb: {} }] }, 'cannot have upgrade'],
   [{ category: 'read' }, 'new word'],
   [{ types: [{ name: 'short' }] }, 'nine letters'],
   [{ types: [NOTE] }, 'the type test-note exists already'],

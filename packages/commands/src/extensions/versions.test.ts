@@ -4,6 +4,7 @@ import { LENIENT_NOTES, NOTES } from '../../test/support/notes-extension.ts';
 import { tally } from '../../test/support/tally-extension.ts';
 import { DatasetCheck } from '../dataset/check.ts';
 import { DatasetWriter } from '../dataset/writer.ts';
+import { announcedNames } from '../extended-commands.ts';
 
 const LACK = 'lacks the type tally-typ in version 2';
 
@@ -62,6 +63,45 @@ test('edits of an old layout are not applied to a value that a repeated command 
 
 test('a server that knows no versions refuses the extension', () => {
   expect([tally(0).apiVersion, tally(1).apiVersion]).toEqual([1, 2]);
+});
+
+describe('members of its own in an extension for 0.4.0', () => {
+  const upgrade = (_value: unknown, _from: unknown) => expect.unreachable();
+
+  test.each([
+    { version: '1.2.0' },
+    { version: '2', upgrade },
+    { version: 20240101, upgrade },
+    { version: 1.5 },
+    { version: null },
+    { upgrade },
+    { version: 2, upgrade: 'by hand' },
+    { version: 2, upgrade: (value: unknown) => value },
+  ])('%o keeps the stored values', (members) => {
+    function isValid(this: { version?: unknown }) {
+      return this.version === members.version;
+    }
+    const extension = tally(0, { ...members, isValid });
+    const [old, own] = [startWith(tally(0)), startWith(extension)];
+    for (const name of ['TALLY.REPEATABLE', 'TALLY.ADD']) old.client.run(name, 'k');
+    follow(own.node, old.fed);
+    expect(own.client.run('TALLY.ADD', 'k')).toBe(':3\r\n');
+    const hasLayout = members.version === 2;
+    expect(extension.apiVersion).toBe(hasLayout ? 2 : 1);
+    for (const text of [
+      own.client.run('INFO', 'modules'),
+      announcedNames(extension),
+      own.fed.at(-1),
+    ])
+      expect(String(text).includes('tally-typ@')).toBe(hasLayout);
+  });
+
+  test.each([[{ trim: true }], [null], ['all'], [[{}, 'two words']]])(
+    'features: %j',
+    (features) => {
+      expect(announcedNames({ ...tally(0), features: features as never })).toEqual(['tally']);
+    },
+  );
 });
 
 describe('a value that its type refuses', () => {

@@ -24,9 +24,10 @@ export const moduleUnloadCommand: CommandHandler = (context, args) => {
 export function modulesSection({ server }: InfoSource): InfoFields {
   return server.extensions.map(({ name, version = 1, types = [] }) => {
     const line = `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`;
-    const names = types.flatMap((type) =>
-      type.version ? versionedName(type.name, type.version) : [],
-    );
+    const names = types.flatMap((type) => {
+      const layout = server.types.named(type.name)?.declared?.version;
+      return layout ? versionedName(type.name, layout) : [];
+    });
     return ['module', names.length === 0 ? line : `${line},types=[${names.join('|')}]`];
   });
 }
