@@ -88,9 +88,49 @@ describe('min-replicas-to-write', () => {
   it('keeps the last replica in its shard', () => {
     const site = Site.formed(2, 1, MINIMUM);
     const reason = /has 0 replicas, and its min-replicas-to-write is 1/;
-    expectRefusal(site, removal(site, 2), reason);
+    const single = Site.formed(1, 1, MINIMUM);
+    expectRefusal(single, removal(single, 1), reason);
     const change = { name: 'add-node', address: site.address(2), replicaOf: site.name(1) } as const;
     expectRefusal(site, change, reason);
+  });
+
+  it.each([
+    ['formed', 2, 'yes'],
+    ['formed', 2, 'no'],
+    ['durable', 3, 'yes'],
+  ] as const)(
+    'empties a shard before its last replica leaves: %s, %i, migration %s',
+    (form, shards, migrates) => {
+      const site = Site[form](shards, 1, {
+        ...MINIMUM,
+        'cluster-allow-replica-migration': migrates,
+      });
+      const checkKeys = site.fill(20);
+      site.operate(removal(site, shards + 1));
+      expect(site.lines.join('\n')).toMatch(/1\. Move .*Reset .*its slots move away first/s);
+      checkKeys();
+      site.fill(20)();
+      site.operate(removal(site, 1));
+      expect(String(site.call(0, 'CLUSTER', 'INFO'))).toContain(`known_nodes:${2 * shards - 2}`);
+    },
+  );
+
+  it('does not empty a shard whose other replica is down', () => {
+    const site = Site.formed(2, 2, MINIMUM);
+    const [, dead, last] = site.shards()[0].split(/[+:]/).map(Number);
+    site.kill(dead);
+    expectRefusal(site, removal(site, last), /its min-replicas-to-write is 1/);
+  });
+
+  it('gives the slots of a removed node only to primaries that take writes', () => {
+    const site = Site.empty(5, MINIMUM);
+    site.operate(
+      { name: 'create', replicas: 1 },
+      { seeds: [0, 1, 2, 3].map((i) => site.address(i)) },
+    );
+    site.operate({ name: 'add-node', address: site.address(4), replicaOf: null });
+    site.operate(removal(site, 1));
+    expect(site.shards()).toContain('0+2+3:16384');
   });
 
   it('keeps slots from a primary without replicas', () => {

@@ -12,7 +12,7 @@ import { readSlotLoads } from '../../coordinator/slot-loads.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { planRebalance } from '../../plan/rebalance.ts';
 import { briefly, count } from '../../plan/wording.ts';
-import { requireNoSteward } from '../automation/orders.ts';
+import { hasSteward, requireNoSteward } from '../automation/orders.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
 import { discarding } from './discarding.ts';
@@ -20,7 +20,14 @@ import { isDurable, KEEPER_COUNT } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
 import { findId, findNode, listOf, type NodeName } from './node-names.ts';
-import { harmOfRemoval, postponement, refuseFor, requireMovable } from './service-guards.ts';
+import {
+  harmOfRemoval,
+  postponement,
+  primaryToEmpty,
+  refuseFor,
+  requireMovable,
+  takesWrites,
+} from './service-guards.ts';
 import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
 import {
   inspect,
@@ -48,7 +55,8 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
     refuse(`${node.name} has slots and does not answer. Start it, or run 'recover'`);
   }
   if (node.slots.count > 0) requireNoSteward(nodes);
-  refuseFor(harmOfRemoval(node, nodes));
+  const emptied = hasSteward(nodes) ? null : primaryToEmpty(node, nodes);
+  if (emptied === null) refuseFor(harmOfRemoval(node, nodes));
   if (!others.some((one) => isLive(one) && one.primary === null)) {
     refuse(`${node.name} is the last primary`);
   }
@@ -60,12 +68,17 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
   }
   const silent = others.filter((one) => !isLive(one));
   return {
-    stages: yield* missingSteps(run, node.id),
+    stages: yield* missingSteps(run, node.id, emptied?.id),
     *replan() {
-      const stages = yield* missingSteps(run, node.id);
+      const stages = yield* missingSteps(run, node.id, emptied?.id);
       return isLive(node) && stages.flat().length === 0 ? [yield* newIdSteps(run, node)] : stages;
     },
     remarks: [
+      ...(emptied === null
+        ? []
+        : [
+            `Warning: without ${node.name}, ${emptied.name} has too few replicas for min-replicas-to-write, so its slots move away first. To keep the shard, add a replica before.`,
+          ]),
       ...(silent.length === 0
         ? []
         : [
@@ -79,17 +92,25 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
   };
 }
 
-function* missingSteps(run: Run, id: string): ClusterTask<Stages> {
+/** `emptiedId`: the node's primary, if the operator has seen in the plan that it loses its slots. */
+function* missingSteps(run: Run, id: string, emptiedId?: string): ClusterTask<Stages> {
   let nodes = yield* survey(run.cluster);
-  if (ownersOf(nodes).some((one) => one.id === id)) nodes = yield* surveyWhole(run.cluster);
+  if (ownersOf(nodes).some((one) => one.id === id || one.id === emptiedId))
+    nodes = yield* surveyWhole(run.cluster);
   const node = nodes.find((one) => one.id === id);
   if (node === undefined) return [];
+  const primary = primaryToEmpty(node, nodes);
+  const source = primary !== null && primary.id === emptiedId ? primary : node;
   const harm = harmOfRemoval(node, nodes);
-  if (harm !== null) return [[postponement(harm)]];
+  if (harm !== null && source === node) return [[postponement(harm)]];
   const others = nodes.filter(isLive).filter((one) => one !== node);
   const isKnowing = isLive(node) && node.report.view.nodes.length > 1;
   return [
-    yield* emptyingSteps(run, node, others),
+    yield* emptyingSteps(
+      run,
+      source,
+      nodes.filter(isLive).filter((one) => one !== source),
+    ),
     adoptionSteps(node, others),
     // A node that has missed the move would be left with slots without an owner.
     awaitAgreement(others),
@@ -120,7 +141,9 @@ function* emptyingSteps(
     return [{ kind: 'work', text, run: () => moveAll(run, []) }];
   }
   if (node.slots.count === 0) return [];
-  const candidates = others.filter(({ primary }) => primary === null);
+  const all = others.filter(({ primary }) => primary === null);
+  const writers = all.filter((one) => takesWrites(one, others));
+  const candidates = writers.length > 0 ? writers : all;
   // In a mixed cluster, not every server can read the keys of this one.
   const readers = candidates.filter(
     (one) => isLive(node) && readsKeysOf(kindOf(one), kindOf(node)),

@@ -1,5 +1,6 @@
 // The checks that keep a command from taking down a shard that serves. Each returns the reason for a refusal, or null.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
 import { count } from '../../plan/wording.ts';
 import { hasFailingDisk, outageOf, shardsOf } from '../recovery/shards.ts';
 import { holdsOtherData, isInSync, mayFollow } from './agreement.ts';
@@ -41,6 +42,26 @@ export function harmOfRemoval(node: SurveyedNode, all: readonly SurveyedNode[]):
     ...witnesses.map((witness) => keeperShortage(witness, node, all)),
   ];
   return reasons.find((reason) => reason !== null) ?? null;
+}
+
+/**
+ * The primary of `node`, if the only harm of a removal is that its shard has no replica to spare, and another shard can take its slots.
+ * A replica that is down or behind counts here: the remedy for that is to bring it back.
+ */
+export function primaryToEmpty(node: SurveyedNode, all: readonly SurveyedNode[]): LiveNode | null {
+  const writers = ownersOf(all)
+    .filter(isLive)
+    .filter((one) => takesWrites(one, all));
+  const primary = writers.find(({ id }) => id === node.primary);
+  if (primary === undefined || writers.length < 2 || harmOfRemoval(node, all) === null) return null;
+  if (replicaShortage(primary, replicasOf(all, primary).length - 1) === null) return null;
+  const emptied = all.map((one) => (one === primary ? { ...one, slots: SlotSet.EMPTY } : one));
+  return harmOfRemoval(node, emptied) === null ? primary : null;
+}
+
+/** Whether its disk and its replicas let a primary take writes. */
+export function takesWrites(primary: LiveNode, all: readonly SurveyedNode[]): boolean {
+  return writeObstacle(primary, all) === null;
 }
 
 /** Why the shard of `node` cannot do without its copy now. */
