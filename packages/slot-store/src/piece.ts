@@ -1,6 +1,7 @@
-// The format of a piece: one line of JSON, `[index, isLast, [[slot, key, valueBytes, partBytes], ...]]`, then the parts' bytes.
-// JSON keeps every string as it is, also one with an unpaired surrogate.
+// The format of a piece: one line of JSON, `[index, isLast, [[slot, key, valueBytes, partBytes, isBuffer], ...]]`, then the parts' bytes.
+// JSON keeps every string as it is, also one with an unpaired surrogate. `isBuffer` is 0 or 1; releases up to 0.5.0 omit and ignore it.
 
+import { allocateLike } from './buffer-class.ts';
 import { StoreError } from './slot-store.ts';
 
 /** A value, or a part of one that continues in the next piece. */
@@ -10,6 +11,7 @@ export interface Part {
   /** The length of the whole value. */
   readonly valueBytes: number;
   readonly bytes: Uint8Array;
+  readonly isBuffer: boolean;
 }
 
 export interface Piece {
@@ -18,14 +20,17 @@ export interface Piece {
   readonly parts: readonly Part[];
 }
 
-type Row = [slot: number, key: string, valueBytes: number, partBytes: number];
+type Row = [slot: number, key: string, valueBytes: number, partBytes: number, isBuffer?: number];
 
 const LINE_END = 10;
 
 export function encodePiece({ index, isLast, parts }: Piece): Uint8Array {
-  const rows = parts.map((part): Row => [part.slot, part.key, part.valueBytes, part.bytes.length]);
+  const rows = parts.map(
+    (part): Row => [part.slot, part.key, part.valueBytes, part.bytes.length, Number(part.isBuffer)],
+  );
   const head = new TextEncoder().encode(`${JSON.stringify([index, isLast, rows])}\n`);
-  const piece = new Uint8Array(parts.reduce((sum, part) => sum + part.bytes.length, head.length));
+  const length = parts.reduce((sum, part) => sum + part.bytes.length, head.length);
+  const piece = allocateLike(parts.find((part) => part.isBuffer)?.bytes, length);
   piece.set(head);
   let at = head.length;
   for (const { bytes } of parts) {
@@ -41,9 +46,15 @@ export function decodePiece(piece: Uint8Array): Piece {
   const head = readHead(piece.subarray(0, at));
   if (head === null) throw new StoreError('BAD_PIECE', 'the bytes are not a piece of a SlotSender');
   const [index, isLast, rows] = head;
-  const parts = rows.map(([slot, key, valueBytes, partBytes]) => {
+  const parts = rows.map(([slot, key, valueBytes, partBytes, isBuffer]) => {
     at += partBytes;
-    return { slot, key, valueBytes, bytes: piece.subarray(at - partBytes, at) };
+    return {
+      slot,
+      key,
+      valueBytes,
+      bytes: piece.subarray(at - partBytes, at),
+      isBuffer: isBuffer === 1,
+    };
   });
   if (at === piece.length) return { index, isLast, parts };
   throw new StoreError('BAD_PIECE', `the piece has ${piece.length} bytes instead of ${at}`);

@@ -1,6 +1,7 @@
 // The receiving side of a move between two stores.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { allocateLike } from './buffer-class.ts';
 import { decodePiece, type Part } from './piece.ts';
 import { type SlotStore, StoreError, synchronous } from './slot-store.ts';
 
@@ -32,6 +33,7 @@ export class SlotReceiver {
 
   /**
    * Stores the wanted piece, and returns false for any other. The first piece drops what the store had in these slots.
+   * A value that was a Buffer is stored as one, provided that `piece` is a Buffer.
    * Throws a `StoreError`, or what the store throws; the move then has to start again.
    */
   take(piece: Uint8Array): boolean {
@@ -49,8 +51,8 @@ export class SlotReceiver {
     return true;
   }
 
-  #add({ slot, key, valueBytes, bytes }: Part): void {
-    this.#value ??= new Uint8Array(valueBytes);
+  #add({ slot, key, valueBytes, bytes, isBuffer }: Part): void {
+    this.#value ??= allocateLike(isBuffer ? bytes : undefined, valueBytes);
     this.#value.set(bytes, this.#filledBytes);
     this.#filledBytes += bytes.length;
     if (this.#filledBytes < valueBytes) return;

@@ -1,6 +1,7 @@
 // The sending side of a move between two stores.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { isBuffer } from './buffer-class.ts';
 import { encodePiece, type Part } from './piece.ts';
 import { type SlotStore, StoreError, synchronous } from './slot-store.ts';
 
@@ -48,7 +49,7 @@ function* piecesOf(store: SlotStore, slots: SlotSet): Generator<Uint8Array, unde
         roomBytes = PIECE_BYTES;
       }
       const bytes = value.subarray(at, at + roomBytes);
-      parts.push({ slot, key, valueBytes: value.length, bytes });
+      parts.push({ slot, key, valueBytes: value.length, bytes, isBuffer: isBuffer(value) });
       at += bytes.length;
       roomBytes -= bytes.length + key.length + KEY_COST_BYTES;
     } while (at < value.length);

@@ -53,3 +53,17 @@ it('names the function of a store that returns the wrong type, and never complet
   expect(() => receiver.take(firstPiece(oneKey))).toThrow('store.set returned a promise');
   expect([receiver.take(firstPiece(oneKey)), receiver.isComplete]).toEqual([false, false]);
 });
+
+it('gives each value its class', () => {
+  const values = [Uint8Array.of(1), Buffer.alloc(300_000), Buffer.of(), Uint8Array.of(2)];
+  const classes: unknown[] = [];
+  const store: SlotStore = {
+    keys: () => Object.keys(values),
+    get: (_, key) => values[Number(key)],
+    set: (_, _key, value) => classes.push(value.constructor),
+    drop: () => {},
+  };
+  const [sender, receiver] = [new SlotSender(store, SLOTS), new SlotReceiver(store, SLOTS)];
+  while (!receiver.isComplete) receiver.take(sender.piece(receiver.wanted) as Uint8Array);
+  expect(classes).toEqual([Uint8Array, Buffer, Buffer, Uint8Array]);
+});
