@@ -5,6 +5,7 @@ import type { TransferMessage } from './data/transfers.ts';
 import type { PostMessage } from './messaging/post.ts';
 import type { Ballot, Message, Proposal, SavedState } from './roster/messages.ts';
 import type { Entry, Move, Peer, Profile, Roster } from './roster/roster.ts';
+import { RELEASED_SEATS_MAX } from './roster/seats.ts';
 
 /** Anything that one member sends to another, apart from gossip. */
 export type Packet = Message | TransferMessage | PostMessage;
@@ -85,7 +86,7 @@ function nullable<T>(read: Reader<T>): Reader<T | null> {
   return (json) => (json === null ? null : read(json));
 }
 
-/** For a field that release f5cd44a6 does not write. */
+/** For a field that an earlier release does not write. */
 function optional<T>(read: Reader<T>, absent: T): Reader<T> {
   return (json) => (json === undefined ? absent : read(json));
 }
@@ -144,6 +145,7 @@ const READERS: {
   status: object({
     ...head,
     profile: object<Profile>(profileFields),
+    seatsMax: optional(count, RELEASED_SEATS_MAX),
     sentMs: count,
     isConnected: flag,
     isStarting: optional(flag, false),

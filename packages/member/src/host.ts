@@ -9,7 +9,13 @@ export interface MemberConnection extends BusConnection {
   end(): void;
 }
 
-export interface MemberHost extends BusHost<MemberConnection> {
+/** Lets a store get its values back in their class. */
+export interface Buffers {
+  isBuffer(bytes: Uint8Array): boolean;
+  bufferOf(bytes: Uint8Array): Uint8Array;
+}
+
+export interface MemberHost extends BusHost<MemberConnection>, Buffers {
   readonly time: BusHost<MemberConnection>['time'] & {
     wallMs(): number;
     monotonicMs(): number;

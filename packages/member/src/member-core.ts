@@ -103,11 +103,12 @@ export class MemberCore {
     this.#requests = new Requests(post, (slot) => this.view.ownerOf(slot));
     this.#responder = new Responder({
       post,
-      epochOf: (slot) => (this.#takesRequests(slot) ? this.view.epochOf(slot) : undefined),
+      epochOf: (slot, waiters) =>
+        this.#takesRequests(slot, waiters) ? this.view.epochOf(slot) : undefined,
       finished: () => this.#schedule(),
     });
     this.#custody = new Custody({
-      ...{ self, saved, store, merge, send, nowMs, requests: this.#requests },
+      ...{ host, self, saved, store, merge, send, nowMs, requests: this.#requests },
       isBusy: (slots) => this.#responder.isBusy(slots),
       warn: (code, message, cause) => this.#warn(code, message, cause),
     });
@@ -139,12 +140,26 @@ export class MemberCore {
     for (const { address } of this.post.publish(channel, data, to)) this.#warnOfSlowLink(address);
   }
 
-  /** Throws `CLOSED`. */
-  request(key: Uint8Array, data: Uint8Array, timeoutMs: number, done: Question['done']): void {
-    if (this.#end !== null || this.#departure?.isFinishing)
-      throw new MemberError('CLOSED', 'This member is closed');
+  /** A handler passes on its `waiters`. Throws `CLOSED`. */
+  request(
+    key: Uint8Array,
+    data: Uint8Array,
+    timeoutMs: number,
+    done: Question['done'],
+    waiters: readonly number[] = [],
+  ): void {
     const [slot, deadlineMs] = [keySlot(key), this.#nowMs() + timeoutMs];
-    this.#requests.ask({ kind: LetterKind.request, slot, name: key, data, deadlineMs, done });
+    if (this.#end !== null || (this.#departure?.isFinishing && !this.#takesRequests(slot, waiters)))
+      throw new MemberError('CLOSED', 'This member is closed');
+    this.#requests.ask({
+      kind: LetterKind.request,
+      slot,
+      name: key,
+      data,
+      deadlineMs,
+      waiters,
+      done,
+    });
     if (this.post.arrivals.length > 0) this.#schedule();
   }
 
@@ -243,12 +258,18 @@ export class MemberCore {
     else if (kind === LetterKind.offer)
       this.#responder.respond(from, letter, this.#custody.takeOffer);
     else if (kind === LetterKind.reply) this.#requests.noteReply(from, letter);
+    else if (kind === LetterKind.waiters) this.#responder.noteWaiters(from, letter);
     else if (kind === LetterKind.bye) this.#requests.noteBye(from);
   }
 
-  #takesRequests(slot: number): boolean {
-    if (this.#departure?.isFinishing || this.#custody.transfers.isDraining(slot)) return false;
-    return this.slots.has(slot);
+  /** A move or a farewell waits for the running handlers, so it admits the requests that they wait for, and no others. */
+  #takesRequests(slot: number, waiters: readonly number[]): boolean {
+    if (!this.slots.has(slot)) return false;
+    if (this.#departure?.isFinishing)
+      return waiters.length > 0 && this.#responder.isBusy(SlotSet.ALL);
+    if (!this.#custody.transfers.isDraining(slot)) return true;
+    const moves = this.agreement.roster?.moves ?? [];
+    return waiters.some((waiter) => moves.some(({ slots }) => slots.has(waiter)));
   }
 
   #show(): void {

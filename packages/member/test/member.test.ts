@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
@@ -6,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { forTest, testFolder } from '../../../scripts/testing/lifetimes.ts';
 import { decodePacket } from '../src/formats.ts';
-import { joinCluster, keySlot, type MemberOptions } from '../src/index.ts';
+import { joinCluster, keySlot, type Member, type MemberOptions } from '../src/index.ts';
 import { MapStore } from './map-store.ts';
 
 async function start(options: Partial<MemberOptions> = {}) {
@@ -99,6 +100,27 @@ it('answers requests, and reports what went wrong', async () => {
   await a.leave();
   await expect(b.request('k', '')).rejects.toMatchObject({ code: 'NO_HANDLER' });
   await expect(a.request('k', '')).rejects.toMatchObject({ code: 'CLOSED' });
+});
+
+it('gives a handler the bytes of a binary key', async () => {
+  const member = await start({ onRequest: ({ keyBytes }) => keyBytes });
+  expect(await member.request(Buffer.of(0xff, 0), '')).toEqual(Buffer.of(0xff, 0));
+});
+
+it('answers the request of a handler while the last member leaves', async () => {
+  const member: Member = await start({
+    onRequest: async ({ key }) => {
+      if (key === 'inner') return 'answer';
+      void member.leave();
+      while ((await outside()) !== 'CLOSED');
+      return member.request('inner', '');
+    },
+  });
+  const outside = AsyncResource.bind(() =>
+    member.request('inner', '', { timeoutMs: 1 }).catch(({ code }) => code),
+  );
+  expect(String(await member.request('outer', ''))).toBe('answer');
+  await member.leave();
 });
 
 it.each([true, false])(

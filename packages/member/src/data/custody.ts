@@ -12,7 +12,7 @@ import { Holdings } from './holdings.ts';
 import { type Merge, Offers, offerTaker } from './offers.ts';
 import { Transfers, type TransfersParts } from './transfers.ts';
 
-export interface CustodyParts extends Pick<TransfersParts, 'self' | 'send' | 'isBusy'> {
+export interface CustodyParts extends Pick<TransfersParts, 'host' | 'self' | 'send' | 'isBusy'> {
   readonly saved: SavedState;
   readonly store: SlotStore | undefined;
   readonly merge: Merge | undefined;
@@ -28,25 +28,26 @@ export class Custody {
   readonly #holdings: Holdings;
   readonly #offers: Offers | undefined;
 
-  constructor({ self, saved, store, merge, requests, nowMs, send, isBusy, warn }: CustodyParts) {
+  constructor(parts: CustodyParts) {
+    const { host, self, saved, store, merge, requests, nowMs, send, isBusy, warn } = parts;
     const storeFailed = (error: unknown): void =>
       warn('STORE_FAILED', 'The store has failed', error);
     const holdings = new Holdings({ self, saved, store, storeFailed });
     this.#holdings = holdings;
     this.transfers = new Transfers({
-      ...{ self, store, send, isBusy, storeFailed },
+      ...{ host, self, store, send, isBusy, storeFailed },
       strays: () => holdings.strays,
       offered: () => this.offered(),
     });
     if (store === undefined) return;
     this.#offers = new Offers({
-      ...{ timeoutMs: self.timeoutMs, store, holdings, requests, nowMs, storeFailed },
+      ...{ host, timeoutMs: self.timeoutMs, store, holdings, requests, nowMs, storeFailed },
       incoming: (hasBegun) => this.transfers.incoming(hasBegun),
       refused: (error) =>
         warn('DATA_KEPT', 'This member keeps data of other members until they take it', error),
     });
     this.takeOffer = offerTaker({
-      ...{ self: self.id, store, merge, storeFailed },
+      ...{ host, self: self.id, store, merge, storeFailed },
       conflicted: (from) =>
         warn(
           'DATA_CONFLICT',

@@ -5,6 +5,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
 import type { SlotStore } from '@slotmesh/slot-store';
 import { MemberError } from '../errors.ts';
+import type { Buffers } from '../host.ts';
 import { LetterKind, NO_BYTES } from '../messaging/letter.ts';
 import type { Requests } from '../messaging/requests.ts';
 import type { Handler } from '../messaging/responder.ts';
@@ -15,6 +16,9 @@ const IN_FLIGHT_BYTES_MAX = 1024 * 1024;
 const KEY_COST_BYTES = 512;
 /** Node timeouts without progress after which moves and leaving stop waiting. A failed owner has been replaced by then. */
 const PATIENCE_TIMEOUTS = 3;
+
+/** Follows the JSON of a key whose value is a Buffer. Release 0.5.0 reads past it. */
+const BUFFER_MARK = ' ';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -28,6 +32,7 @@ export type Merge = (offer: {
 }) => Uint8Array | undefined;
 
 export interface OffersParts {
+  readonly host: Buffers;
   readonly timeoutMs: number;
   readonly store: SlotStore;
   readonly holdings: Holdings;
@@ -116,14 +121,14 @@ export class Offers {
   }
 
   #offerNextKey(job: Job): void {
-    const { store, requests, timeoutMs, nowMs, refused } = this.#parts;
+    const { host, store, requests, timeoutMs, nowMs, refused } = this.#parts;
     const key = job.keys.pop();
     if (key === undefined) return;
     if (typeof key !== 'string') throw new Error('store.keys must yield strings');
     const data = bytesOf('store.get', store.get(job.slot, key));
     if (data === undefined) return;
     // JSON keeps a lone surrogate, which UTF-8 cannot.
-    const name = encoder.encode(JSON.stringify(key));
+    const name = encoder.encode(JSON.stringify(key) + (host.isBuffer(data) ? BUFFER_MARK : ''));
     const costBytes = name.length + data.length + KEY_COST_BYTES;
     const done = (result: Uint8Array | MemberError): void => {
       this.#inFlightBytes -= costBytes;
@@ -157,6 +162,7 @@ export class Offers {
 }
 
 export interface TakerParts {
+  readonly host: Buffers;
   readonly self: string;
   readonly store: SlotStore;
   readonly merge: Merge | undefined;
@@ -166,10 +172,13 @@ export interface TakerParts {
 }
 
 /** The owner's side. */
-export function offerTaker({ self, store, merge, conflicted, storeFailed }: TakerParts): Handler {
-  return ({ slot, key: name, data: offered, from }, done) => {
+export function offerTaker(parts: TakerParts): Handler {
+  const { host, self, store, merge, conflicted, storeFailed } = parts;
+  return ({ slot, key: name, data, from }, done) => {
     try {
-      const key: string = JSON.parse(decoder.decode(name));
+      const text = decoder.decode(name);
+      const key: string = JSON.parse(text);
+      const offered = text.endsWith(BUFFER_MARK) ? host.bufferOf(data) : data;
       const current = bytesOf('store.get', store.get(slot, key));
       // A stray that has become this member's own slot is in the store already.
       if (from.id === self) return done(NO_BYTES);

@@ -9,6 +9,7 @@
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
 import { SlotReceiver, SlotSender, type SlotStore } from '@slotmesh/slot-store';
+import type { Buffers } from '../host.ts';
 import { entryOfRun, type Move, type Profile, type Roster, slotsOf } from '../roster/roster.ts';
 
 export type TransferMessage =
@@ -18,6 +19,7 @@ export type TransferMessage =
   | { readonly kind: 'piece'; readonly move: string; readonly bytes: Uint8Array };
 
 export interface TransfersParts {
+  readonly host: Buffers;
   readonly self: Profile;
   readonly store: SlotStore | undefined;
   readonly send: (to: string, message: TransferMessage) => void;
@@ -73,7 +75,7 @@ export class Transfers {
     return slotsOf(this.#outgoing.filter(({ phase }) => phase === 'copying' || phase === 'sent'));
   }
 
-  /** Whether the slot is about to move, so that no further handler may start. */
+  /** Whether the slot is about to move, and waits for its handlers. */
   isDraining(slot: number): boolean {
     return this.#outgoing.some(({ phase, slots }) => phase === 'draining' && slots.has(slot));
   }
@@ -122,7 +124,8 @@ export class Transfers {
     move.hasBegun ||= !move.slots.intersects(this.#parts.offered());
     if (!move.hasBegun) return;
     const { receiver } = move;
-    if (message.kind === 'piece') this.#useStore(() => receiver.take(message.bytes));
+    if (message.kind === 'piece')
+      this.#useStore(() => receiver.take(this.#parts.host.bufferOf(message.bytes)));
     const index = receiver.isComplete ? null : receiver.wanted;
     this.#parts.send(from, { kind: 'want', move: move.id, index });
   }

@@ -5,12 +5,14 @@ export const LetterKind = {
   message: 1,
   /** `tag` is the slot, and `name` the key. */
   request: 2,
-  /** A key of a stray slot for its owner. `tag` is the slot, and `name` the key as JSON. */
+  /** A key of a stray slot for its owner. `tag` is the slot, and `name` the key as JSON, with a space behind it if the value is a Buffer. */
   offer: 3,
   /** `tag` is an {@link Outcome}. */
   reply: 4,
   /** The sender has answered each request that it has run, and runs no more. */
   bye: 5,
+  /** Precedes the request with the same `id`. `data` has the slots of the handlers that wait for it, in two bytes each. */
+  waiters: 6,
 } as const;
 
 export const Outcome = { answered: 0, failed: 1, noHandler: 2, notOwner: 3 } as const;
@@ -42,6 +44,15 @@ export function encodeLetter(letter: Partial<Letter> & Pick<Letter, 'kind'>): Ui
   bytes.set(name, HEADER_BYTES);
   bytes.set(data, HEADER_BYTES + name.length);
   return bytes;
+}
+
+export function encodeWaiters(id: number, slots: readonly number[]): Uint8Array {
+  const data = Uint8Array.from(slots.flatMap((slot) => [slot >> 8, slot & 0xff]));
+  return encodeLetter({ kind: LetterKind.waiters, id, data });
+}
+
+export function decodeWaiters({ data }: Letter): number[] {
+  return Array.from({ length: data.length >> 1 }, (_, i) => (data[2 * i] << 8) | data[2 * i + 1]);
 }
 
 /** The size of the letter whose header is at the start of `bytes`. */

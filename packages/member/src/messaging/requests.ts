@@ -4,18 +4,20 @@
 import type { Millis } from '@slotmesh/machine';
 import { MemberError } from '../errors.ts';
 import type { MemberInfo } from '../view.ts';
-import { encodeLetter, type Letter, Outcome } from './letter.ts';
+import { encodeLetter, encodeWaiters, type Letter, Outcome } from './letter.ts';
 import type { Contact, Post } from './post.ts';
 import type { Parcel } from './stream.ts';
 
 export interface Question extends Pick<Letter, 'kind' | 'name' | 'data'> {
   readonly slot: number;
   readonly deadlineMs: Millis;
+  /** Those of the handler that asks. */
+  readonly waiters?: readonly number[] | undefined;
   /** Called once, and not from inside {@link Requests.ask}. */
   readonly done: (result: Uint8Array | MemberError) => void;
 }
 
-interface Pending extends Pick<Question, 'slot' | 'deadlineMs' | 'done'> {
+interface Pending extends Pick<Question, 'slot' | 'deadlineMs' | 'waiters' | 'done'> {
   readonly id: number;
   readonly bytes: Uint8Array;
   /** Null while the request waits for an owner. */
@@ -39,10 +41,10 @@ export class Requests {
     return this.#pending.size === 0;
   }
 
-  ask({ kind, name, data, slot, deadlineMs, done }: Question): void {
+  ask({ kind, name, data, slot, deadlineMs, waiters, done }: Question): void {
     const id = ++this.#lastId;
     const bytes = encodeLetter({ kind, id, tag: slot, name, data });
-    const pending: Pending = { id, bytes, slot, deadlineMs, done, attempt: null };
+    const pending: Pending = { id, bytes, slot, deadlineMs, waiters, done, attempt: null };
     this.#pending.set(id, pending);
     this.#send(pending);
   }
@@ -108,6 +110,7 @@ export class Requests {
   #send(pending: Pending): void {
     const to = this.#ownerContact(pending);
     if (to === undefined || to.hasSaidBye || this.#post.isFull(to)) return;
+    if (pending.waiters?.length) this.#post.send(to, encodeWaiters(pending.id, pending.waiters));
     pending.attempt = { to, parcel: this.#post.send(to, pending.bytes) };
   }
 

@@ -1,5 +1,6 @@
 // A member in a Node.js process: the pure core behind events and promises.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
 import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
@@ -10,7 +11,7 @@ import { FOUNDING_WAIT_MS } from '../roster/founding.ts';
 import { infoOf, type MemberEvent, type MemberInfo } from '../view.ts';
 import { type Folder, openFolder } from './folder.ts';
 import type { Member, MemberEvents } from './member.ts';
-import { listen, nodeHost } from './node-host.ts';
+import { bufferOf, listen, nodeHost } from './node-host.ts';
 import { type MemberOptions, readOptions, type Settings } from './options.ts';
 
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
@@ -39,6 +40,8 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
   readonly #joined = deferred<boolean>();
   readonly #closed = deferred<MemberError | null>();
   readonly #requestTimeoutMs: number;
+  /** Those of the handler whose code is running. */
+  readonly #waiters = new AsyncLocalStorage<readonly number[]>();
   #isClosed = false;
 
   constructor(settings: Settings, folder: Folder) {
@@ -58,11 +61,12 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
     this.#core = new MemberCore({
       ...{ host, self, saved, seeds, store, merge },
       rules: { name, expect, waitMs },
-      handler: onRequest && handlerOf(onRequest),
+      handler: onRequest && handlerOf(onRequest, this.#waiters),
       emit: (event) => this.#emit(event),
       ready: () => this.#joined.resolve(true),
       closed: (error) => {
         this.#isClosed = true;
+        this.#waiters.disable();
         listener.close();
         lock.release();
         this.#joined.resolve(false);
@@ -118,8 +122,12 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
       const isValid = typeof (options ?? {}) === 'object' && Object.keys(unknown).length === 0;
       if (!isValid || typeof timeoutMs !== 'number' || !(timeoutMs > 0))
         throw new MemberError('BAD_ARGUMENT', 'The only option is timeoutMs, a number above 0');
-      this.#core.request(name, bytes, timeoutMs, (result) =>
-        result instanceof MemberError ? reject(result) : resolve(bufferOf(result)),
+      this.#core.request(
+        name,
+        bytes,
+        timeoutMs,
+        (result) => (result instanceof MemberError ? reject(result) : resolve(bufferOf(result))),
+        this.#waiters.getStore(),
       );
     });
   }
@@ -161,17 +169,23 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
 }
 
 /** The handler is called at once, while this member owns the key. */
-function handlerOf(onRequest: NonNullable<Settings['onRequest']>): Handler {
+function handlerOf(
+  onRequest: NonNullable<Settings['onRequest']>,
+  waiters: AsyncLocalStorage<readonly number[]>,
+): Handler {
   const answer = async ({ key, data, from, epoch }: Incoming): Promise<Uint8Array> => {
-    const request = { key: bufferOf(key).toString(), data: bufferOf(data), from, epoch };
+    const keyBytes = bufferOf(key);
+    const request = { key: keyBytes.toString(), keyBytes, data: bufferOf(data), from, epoch };
     const bytes = bytesOf('answer', (await onRequest(request)) ?? '');
     checkSize('The answer', bytes.length);
     return bytes;
   };
   return (request, done) =>
-    answer(request).then(done, (error) =>
-      done(new Error(String(error instanceof Error ? error.message : inspect(error)))),
-    );
+    waiters
+      .run(request.waiters, answer, request)
+      .then(done, (error) =>
+        done(new Error(String(error instanceof Error ? error.message : inspect(error)))),
+      );
 }
 
 function checkSize(what: string, sizeBytes: number): void {
@@ -191,10 +205,6 @@ function textOrBytes(name: string, value: string | Uint8Array): string | Uint8Ar
     'BAD_ARGUMENT',
     `The ${name} must be a string or a Uint8Array, not ${typeof value}`,
   );
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 function deferred<T>(): { promise: Promise<T>; resolve: (value: T) => void } {

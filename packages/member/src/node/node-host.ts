@@ -32,6 +32,8 @@ export function nodeHost({ secret, announceHost }: Settings, folder: Folder): Me
         return { cancel: () => clearTimeout(timer) };
       },
     },
+    isBuffer: Buffer.isBuffer,
+    bufferOf,
     random: { uint32: () => randomInt(2 ** 32), below: (limit) => randomInt(limit) },
     save: (bytes, done) => saveState(folder, bytes).then(() => done(null), done),
     resolve: (host, done) =>
@@ -39,6 +41,10 @@ export function nodeHost({ secret, announceHost }: Settings, folder: Folder): Me
         done(error ? [] : found.flatMap(({ address }) => normalizeIp(address) ?? [])),
       ),
   };
+}
+
+export function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 /** Throws a `ListenError`. */

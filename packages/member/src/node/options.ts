@@ -11,6 +11,8 @@ import type { MemberInfo } from '../view.ts';
 export interface MemberRequest {
   /** A key that was given as bytes is decoded as UTF-8. */
   readonly key: string;
+  /** The key as it was sent. Pass this to `owns` and `keySlot` if keys may be binary. */
+  readonly keyBytes: Buffer;
   readonly data: Buffer;
   readonly from: MemberInfo;
   /** The key's fencing token when the handler was called. */

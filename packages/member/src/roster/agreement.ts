@@ -26,6 +26,7 @@ import {
   type Roster,
   STATUSES_PER_TIMEOUT,
 } from './roster.ts';
+import { SEATS_MAX, wantedVoters } from './seats.ts';
 import { Voter } from './voter.ts';
 
 /** A process without a lease repeats its status after this time, and a proposer its question. The pauses grow, because the cause may be overload. */
@@ -38,7 +39,7 @@ const BACKOFF_TURNS_MAX = 32;
 /** Linked processes outside the roster get it this often. */
 const STRANGERS_MS = 1000;
 
-/** The newest members confirm each version at once, which makes them fit for a seat. The others wait for their next status. */
+/** The newest members and the next voters confirm each version at once, which makes them fit for a seat. The others wait for their next status. */
 const PROMPT_MEMBERS = 8;
 /** Each version goes to all members. For each one beyond those, a proposer collects changes for this much longer. */
 const BATCH_MS_PER_MEMBER = 10;
@@ -222,9 +223,10 @@ export class Agreement {
     const wishes = facts.wishes();
     const { cluster, version } = roster;
     const silent = this.#silent;
+    const wanted = wantedVoters(roster.members.filter(({ isLeaving }) => !isLeaving));
     const isPrompt =
       isVoter(roster, self.id) ||
-      roster.members.slice(-PROMPT_MEMBERS).some(({ id }) => id === self.id);
+      [...wanted, ...roster.members.slice(-PROMPT_MEMBERS)].some(({ id }) => id === self.id);
     const seen = isPrompt ? version : `${roster.votersSince}.${this.entry?.since}`;
     const text = `${seen} ${isConnected} ${Object.values(wishes).join(' ')} ${silent}`;
     if (!this.#isDue(nowMs, text, wishes.isStarting)) return;
@@ -234,6 +236,7 @@ export class Agreement {
       version,
       name: rules.name,
       profile: self,
+      seatsMax: SEATS_MAX,
       sentMs: nowMs,
       isConnected,
       ...wishes,

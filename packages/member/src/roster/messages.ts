@@ -32,7 +32,7 @@ export interface SavedState extends Vote {
 
 /** What a member wants of the next roster. */
 export interface Wishes {
-  /** It is not ready yet, and waits for the seats to go to the newest members. */
+  /** It is not ready yet, and waits for the seats to move. */
   readonly isStarting: boolean;
   readonly isLeaving: boolean;
   /** Moves whose targets have all data. The sender has stopped owning their slots. */
@@ -44,6 +44,8 @@ export interface Wishes {
 export interface Status extends Wishes {
   readonly kind: 'status';
   readonly profile: Profile;
+  /** The most voters that the sender's release works with. */
+  readonly seatsMax: number;
   /** By the sender's clock. */
   readonly sentMs: number;
   /** A majority of the voters answers the sender. */

@@ -45,12 +45,46 @@ it.each([
   [3, 3],
   [4, 1],
   [5, 2],
+  [5, 3],
   [7, 7],
 ])('%i members survive deploys that kill %i at a time', (count, surge) => {
   const { world, add } = started(count, NO_STORE);
   for (let round = 0; round < 2; round++) deploy(world, surge, 'kill', () => add());
   world.settle();
   expect(world.judge.counts.evictions).toBe(2 * count);
+});
+
+it.each([
+  [4, 3, 'newest'],
+  [5, 3, 'newest'],
+  [5, 3, 'oldest'],
+  [9, 8, 'newest'],
+  [9, 9, 'oldest'],
+])('%i members and %i more survive the end of as many of the %s', (count, more, side) => {
+  const { world, add } = started(count, NO_STORE);
+  const fresh = Array.from({ length: more }, () => add());
+  until(world, () => fresh.every(({ isReady }) => isReady));
+  for (const victim of side === 'newest' ? fresh : world.running.slice(0, more))
+    victim.retire('kill');
+  world.settle();
+  expect(world.judge.counts.evictions).toBe(more);
+});
+
+it('has five voters while a member runs an earlier release', () => {
+  const { world, add } = started(7, NO_STORE);
+  const seatsAtRest = () => {
+    world.settle();
+    world.time.advance(TIMEOUT_MS);
+    return world.running[0].core.agreement.roster?.voters.length;
+  };
+  const earlier = add();
+  world.distort = (message) =>
+    message.kind === 'status' && message.profile.id === earlier.id
+      ? { ...message, seatsMax: 5 }
+      : message;
+  expect(seatsAtRest()).toBe(5);
+  earlier.retire('leave');
+  expect(seatsAtRest()).toBe(7);
 });
 
 it('a deploy in which the members leave loses no key', () => {

@@ -87,6 +87,33 @@ it('a handover waits for a running handler, and later requests wait for the new 
   expect([first.result, second.result, owner.error]).toEqual(['answer', 'answer', null]);
 });
 
+it.each([
+  ['its own member', [1, 1]],
+  ['a member that asks back', [1, 0, 1]],
+  ['another leaver', [1, 2, 1]],
+])('a handover lets a handler ask %s', (_, chain) => {
+  const owned: boolean[] = [];
+  let depth = 0;
+  const handler: Handler = ({ slot, waiters }, done) => {
+    const { core, process } = world.all[chain[depth++]];
+    const finish: typeof done = (result) => {
+      owned.push(core.slots.has(slot));
+      done(result);
+    };
+    const ask = () =>
+      core.request(Buffer.from(keys[depth]), CHANNEL, 5 * TIMEOUT_MS, finish, waiters);
+    if (depth === chain.length) finish(Buffer.from('answer'));
+    else process.after(depth === chain.length - 1 ? TIMEOUT_MS / 2 : 0, ask);
+  };
+  const world = formed(3, { ...NO_STORE, handler });
+  const keys = chain.map((index) => keyOf(world.all[index]));
+  const call = request(world.all[0], keys[0]);
+  until(world, () => depth === chain.length - 1);
+  for (const leaver of world.all.slice(1)) leaver.leave();
+  until(world, () => call.result !== undefined);
+  expect([call.result, owned]).toEqual(['answer', chain.map(() => true)]);
+});
+
 it('a handler that hangs delays leaving, but does not prevent it', () => {
   const { world, caller, owner, key, runs } = withHandlers();
   const call = request(caller, key, 60 * TIMEOUT_MS);

@@ -99,6 +99,23 @@ it('keeps the data at the source while the store of the target fails', () => {
   set.mockRestore();
 });
 
+it.each(['leave', 'kill'] as const)('values keep their class after %s and a return', (end) => {
+  const world = formed(3, {});
+  const [source] = world.machines;
+  const slot = source.core.slots.first;
+  const values = { buffer: Buffer.of(1), plain: Uint8Array.of(2) };
+  for (const [key, value] of Object.entries(values)) source.store?.set(slot, key, value);
+  source[end]();
+  world.settle();
+  source.start();
+  world.settle();
+  const store = world.running.find(({ core }) => core.slots.has(slot))?.store;
+  for (const [key, value] of Object.entries(values)) {
+    expect(store?.get(slot, key)).not.toBe(value);
+    expect(store?.get(slot, key)).toStrictEqual(value);
+  }
+});
+
 it('gives no vote that it cannot save', () => {
   const world = formed(3);
   const [a, b, c] = world.machines;

@@ -38,13 +38,16 @@ it('20 members, which do not ping idle links, recover from a partition and a los
   const world = new World(1);
   const all = Array.from({ length: 20 }, () => world.add([0], { store: undefined }));
   world.settle();
+  // The oldest twelve have a majority of the voters without the ninth.
+  const byAge = all[0].core.view.members.map(({ id }) => id);
+  all.sort((a, b) => byAge.indexOf(a.id) - byAge.indexOf(b.id));
   const heal = world.cut(
     all.slice(0, 12).flatMap((from) => all.slice(12).map((to) => [from, to] as const)),
   );
-  all[5].kill(false);
+  all[8].kill(false);
   world.time.advance(3 * TIMEOUT_MS);
   heal();
-  all[5].start();
+  all[8].start();
   world.settle();
   expect(world.judge.counts.evictions).toBeGreaterThanOrEqual(8);
 });

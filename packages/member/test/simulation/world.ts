@@ -240,6 +240,8 @@ export class Machine {
     const { judge } = this;
     return {
       random: dice,
+      isBuffer: Buffer.isBuffer,
+      bufferOf: (bytes) => Buffer.from(bytes),
       network: {
         connect: ({ host, port }, handler) => {
           const target = {
