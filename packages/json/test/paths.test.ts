@@ -111,6 +111,33 @@ describe('limits', () => {
     expect(get(rows, `$.rows[?${filter}].id`)).toBe(`[${ids}]`);
   });
 
+  test.each([
+    ['numbers', 140_000, (i) => i],
+    ['objects', 4000, (i) => `{"id":[${i}]}`],
+    ['long integers', 8000, (i) => 2n ** 62n + BigInt(i)],
+  ])('a list of %s takes one lookup per row', (_, length, item) => {
+    const list = (length, step) => Array.from({ length }, (_, i) => item(step * i));
+    const document = `{"rows":[${list(8000, 1)}],"ids":[${list(length, 2)}]}`;
+    expect(get(document, '$.rows[?@ in $.ids].count()')).toBe('[4000]');
+  });
+
+  test('a lookup finds what a scan finds', () => {
+    const values =
+      `0 -0.0 1 1.0 9007199254740992 9007199254740993 9007199254740992.0 18446744073709551615 1.8446744073709552e19
+      true false null "1" [] {} [1] [1.0] [1,2] [2,1] {"a":1,"b":2} {"b":2,"a":1} "${'x'.repeat(3000)}" ${zeros(1500)}`.split(
+        /\s+/,
+      );
+    const { call } = connect();
+    for (const one of values) {
+      const rows = values.map((v, i) => `{"i":${i},"v":${v},"list":[7,${one}]}`);
+      call('JSON.SET', 'k', '$', `[${rows}]`);
+      const find = (list) => call('JSON.GET', 'k', `$[?@.v in ${list}].i`);
+      const scanned = find('@.list');
+      expect(scanned).toMatch(/^\[\d/);
+      expect([find('$[0].list'), find(`[7,${one}]`)]).toEqual([scanned, scanned]);
+    }
+  });
+
   test('the deepest paths fit on the stack', () => {
     const nested = `${'['.repeat(127)}1${']'.repeat(127)}`;
     expect(get(nested, `$${'[?@'.repeat(127)}${'!=0]'.repeat(127)}.count()`)).toBe('[1]');
