@@ -147,6 +147,10 @@ test.each([
   ['GET c', 'the key c is not declared with arg.key()'],
   ['DEL a b', 'the key b is not declared with arg.writableKey()'],
   ['SORT a ALPHA STORE c', 'the key c is not declared'],
+  ['XREADGROUP GROUP g c STREAMS b >', 'the key b is not declared with arg.writableKey()'],
+  ['SORT a ALPHA GET c*', 'keys that are not declared'],
+  ['SORT_RO a LIMIT 0 1 by c*->f', 'keys that are not declared'],
+  ['CLUSTERSCAN a', 'it names no key'],
   ['FLUSHALL', 'it names no key'],
   ['SELECT 1', 'it names no key'],
   ['MOVE a 1', 'another database'],
@@ -225,3 +229,24 @@ test.each([true, false])(
     expect(ask('DBSIZE')).toBe(':1\r\n');
   },
 );
+
+test.each([2, 700])('the groups of a stream with %i entries are restored', (size) => {
+  let line = '';
+  const { ask, fed } = start((_, { execute }) => [execute(...line.split(' ')), refuse()]);
+  for (let i = 1; i <= size; i++) ask(`XADD a ${i} to ada`);
+  ask('XGROUP CREATE a g 0');
+  ask(`XREADGROUP GROUP g old COUNT ${size / 2} STREAMS a >`);
+  const state = () => [ask('XINFO STREAM a FULL COUNT 0'), fed.length];
+  const before = state();
+  const lines = `XREADGROUP GROUP g new STREAMS a >; XREADGROUP GROUP g old STREAMS a 0; XREADGROUP GROUP g old NOACK STREAMS a >
+    XCLAIM a g new 0 1; XAUTOCLAIM a g new 0 0; XACK a g 1; XGROUP DELCONSUMER a g old; XGROUP DESTROY a g; XTRIM a MAXLEN 0`;
+  for (line of lines.split(/[;\n]\s*/)) {
+    expect([ask('TRY a b'), state()], line).toEqual(['-ERR refused\r\n', before]);
+  }
+});
+
+test('SORT may have patterns that lead to no key', () => {
+  const { ask } = start(({ b }, { execute }) => execute('SORT', b, 'BY', 'nosort', 'GET', '#'));
+  ask('RPUSH b x');
+  expect(ask('TRY a b')).toBe(`*1\r\n${bulk('x')}`);
+});

@@ -4,6 +4,7 @@
 // as one transaction. Unlike a script, a handler is limited to its declared keys, and the undo log takes everything back if it fails.
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
+import { sortPatternsOf } from '@slotmesh/command-table/internal';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { CommandError, type Reply } from '@slotmesh/extension';
 import { formatDouble } from '@slotmesh/resp';
@@ -138,7 +139,10 @@ export class InnerCommands {
     if (callDepth >= DEPTH_MAX)
       return `more than ${DEPTH_MAX} commands would run inside one another`;
     if ((flags & REFUSED) !== 0 || fullName === 'migrate') return 'it cannot be undone';
-    if (command.keys.length === 0 && fullName !== 'publish') return 'it names no key';
+    const isKeyless = command.keys.length === 0 || fullName === 'clusterscan';
+    if (isKeyless && fullName !== 'publish') return 'it names no key';
+    if (sortPatternsOf(fullName, args).length > 0)
+      return 'a pattern with * reads keys that are not declared';
     if ((flags & CHANGES) === 0) return null;
     if ((context.command.flags & CommandFlag.write) === 0)
       return 'no key is declared with arg.writableKey()';
@@ -159,12 +163,14 @@ export class InnerCommands {
     }
     const found = this.#found;
     findKeys(command, this.#args, found);
+    // XREADGROUP changes its groups, although its keys have the flag RO, as in Redis.
+    const changesAll = command.fullName === 'xreadgroup';
     for (let i = 0; i < found.count; i++) {
       this.#lendKey(
         cursor,
         command,
         found.positions[i],
-        mayChange && !found.flagsAt(i).startsWith('RO'),
+        mayChange && (changesAll || !found.flagsAt(i).startsWith('RO')),
       );
     }
   }

@@ -4,11 +4,11 @@
 // has no braces, so hash tags work as before.
 
 import { CommandFlag } from '@slotmesh/command-table';
+import { sortPatternsOf } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, SEVERAL_SLOTS, type SlotFinder } from '@slotmesh/router';
 import { argumentsOf, sizeOf, wordAt } from '../protocol/arguments.ts';
 import { eachElement, isString, stringIn, stringReply } from '../protocol/merge-replies.ts';
-import { sortPatternsOf } from '../protocol/sort.ts';
 import { ByteBuffer } from '../runtime/byte-buffer.ts';
 import { concatBytes, latin1Bytes, startsWith } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';

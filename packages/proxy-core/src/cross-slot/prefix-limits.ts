@@ -3,10 +3,10 @@
 // scripts; a script whose text spells such a command out is refused here, before it has written anything.
 
 import { CommandFlag } from '@slotmesh/command-table';
+import { sortPatternsOf } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
 import { textAt, wordAt } from '../protocol/arguments.ts';
-import { sortPatternsOf } from '../protocol/sort.ts';
 import { findCall, WHOLE_KEYSPACE_COMMANDS } from '../protocol/whole-keyspace.ts';
 import { withPrefixHint } from '../settings/option-hint.ts';
 import { databaseOfKey } from './databases.ts';

@@ -10,11 +10,11 @@
 
 import type { Denial, User } from '@slotmesh/acl';
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { sortPatternsOf } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
 import type { NodeCommands } from '../nodes/node-commands.ts';
 import { argumentsOf, wordAt } from '../protocol/arguments.ts';
-import { sortPatternsOf } from '../protocol/sort.ts';
 import { latin1Bytes, utf8Text } from '../runtime/bytes.ts';
 import { withPrefixHint } from '../settings/option-hint.ts';
 import type { Account } from './account.ts';
