@@ -1,6 +1,8 @@
 // What can go wrong outside: every error of this package that is not a bug carries a stable `code` and says what was
 // being done, with which file or address. The app words the line that a user reads from these fields.
 
+import { isForbidden } from './forbidden.ts';
+
 /** What was being done to a file when it failed. */
 export type FileStep =
   | 'open'
@@ -29,7 +31,7 @@ export class FileError extends Error {
 
   constructor(step: FileStep, path: string, cause: unknown) {
     const code = errorCode(cause);
-    super(`${step} ${path}: ${code}`, { cause });
+    super(`${step} ${path}: ${isForbidden(cause) ? cause.message : code}`, { cause });
     this.code = code;
     this.path = path;
     this.step = step;

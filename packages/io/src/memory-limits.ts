@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { unlessForbidden } from './forbidden.ts';
 
 const MIB = 1024 * 1024;
 /** The other half is for the program, for garbage, and for estimates that are too low. */
@@ -55,10 +56,11 @@ export function isAddressSpaceLimited(): boolean {
 }
 
 function limitsOfProcess(processCount: number): MemoryLimits {
+  // Without a limit, Node.js reports 0, nothing, or a huge number.
+  const memoryBytes = (): number => Math.min(process.constrainedMemory() || totalmem(), totalmem());
   return {
     heapBytes: getHeapStatistics().heap_size_limit,
-    // Without a limit, Node.js reports 0, nothing, or a huge number.
-    containerBytes: Math.min(process.constrainedMemory() || totalmem(), totalmem()) / processCount,
+    containerBytes: unlessForbidden(memoryBytes, Number.POSITIVE_INFINITY) / processCount,
     options: [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' '),
   };
 }

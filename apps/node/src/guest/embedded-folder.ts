@@ -1,10 +1,10 @@
 // A folder that a program has opened keeps its data in the append-only file alone. A marker tells `slotmesh --dir` so: without
 // `appendonly yes` it would serve no keys and take no lock. The append-only file itself is no such sign, because it may be stale.
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from '@slotmesh/io';
-import { removeLeftovers } from '@slotmesh/io/internal';
+import { inheritOwner, removeLeftovers } from '@slotmesh/io/internal';
 import type { Config } from '@slotmesh/server';
 
 const MARKER = 'slotmesh-embedded.txt';
@@ -17,6 +17,7 @@ export function markEmbeddedFolder(folder: string): void {
   if (existsSync(path)) return;
   removeLeftovers(path);
   replaceFileSync(path, Buffer.from(TEXT));
+  inheritOwner(path, statSync(folder));
 }
 
 /** Turns `appendonly` on in a marked folder, unless the user has set it. */

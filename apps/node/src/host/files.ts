@@ -2,18 +2,19 @@
 
 import { closeSync, openSync, read, readFileSync, statSync, write } from 'node:fs';
 import { unlink } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import {
   errorCode,
   FileError,
+  type FileSystem,
   readSmallFile,
   replaceFile,
   replaceFileSync,
   smallFileSystem,
   temporaryPath,
 } from '@slotmesh/io';
-import { removeLeftovers } from '@slotmesh/io/internal';
+import { inheritOwner, removeLeftovers } from '@slotmesh/io/internal';
 import type {
   ByteSource,
   FileFailure,
@@ -68,7 +69,7 @@ export class NodeFiles implements HostFiles {
       path,
       content instanceof Uint8Array ? content : batchesOf(content),
       {
-        fileSystem,
+        fileSystem: inheritingOwners(fileSystem),
         ...rest,
       },
     );
@@ -77,8 +78,9 @@ export class NodeFiles implements HostFiles {
 
   replaceNow(path: string, content: Uint8Array): void {
     // The configuration and the ACL file have secrets, so a file that only its owner may read stays so.
-    const mode = statSync(path, { throwIfNoEntry: false })?.mode ?? 0o644;
-    replaceFileSync(path, content, { mode: mode & 0o777 });
+    const former = statSync(path, { throwIfNoEntry: false });
+    replaceFileSync(path, content, { mode: (former?.mode ?? 0o644) & 0o777 });
+    inheritOwner(path, former ?? statSync(dirname(path)));
   }
 
   temporary(path: string): TemporaryFile {
@@ -92,6 +94,17 @@ export class NodeFiles implements HostFiles {
   lock(path: string, formerPath?: string): FileLock {
     return this.#fence.lock(formerPath === undefined ? [path] : [path, formerPath]);
   }
+}
+
+function inheritingOwners(fileSystem: FileSystem): FileSystem {
+  return {
+    ...fileSystem,
+    async create(path, mode) {
+      const file = await fileSystem.create(path, mode);
+      inheritOwner(path);
+      return file;
+    },
+  };
 }
 
 /** Null if there is no such file. */

@@ -5,6 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorCode, FileError, type FileStep, type Maybe } from '@slotmesh/io';
+import { inheritOwner } from '@slotmesh/io/internal';
 import type { AppendFile, FileDone, FileFailure, FolderEntry, HostFolders } from '@slotmesh/server';
 import { queued, queuedFileSystem } from './disk-queue.ts';
 
@@ -50,7 +51,12 @@ export class NodeFolders implements HostFolders {
 
   create(folder: string, done: FileDone): void {
     // An existing folder is synced too: the process that created it may have been killed before its sync.
-    attempt('open', folder, () => queued(() => mkdir(folder)), 'EEXIST')
+    attempt(
+      'open',
+      folder,
+      () => queued(() => mkdir(folder).then(() => inheritOwner(folder))),
+      'EEXIST',
+    )
       .then(() => syncName(folder))
       .then(() => done(null), done);
   }
@@ -105,6 +111,7 @@ async function openAppendFile(
   const descriptor = await queued(() => open(path, OPEN_FLAGS, 0o644)).catch((error: unknown) => {
     throw new FileError('open', path, error);
   });
+  inheritOwner(path);
   const file = new NodeAppendFile(path, descriptor, writesInline);
   try {
     await attempt('write', path, () => queued(() => truncate(descriptor, keepBytes)));

@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { spareAddressSpace } from '@slotmesh/commands/internal';
 import { memoryBudgetBytes } from '@slotmesh/io';
-import { isAddressSpaceLimited, queueWeight } from '@slotmesh/io/internal';
+import { isAddressSpaceLimited, queueWeight, unlessForbidden } from '@slotmesh/io/internal';
 import type { HostProcess, ProcessFacts } from '@slotmesh/server';
 import { VERSION } from '../process/version.ts';
 import { collectGarbage, heapReport } from './garbage.ts';
@@ -37,8 +37,8 @@ export class NodeProcess implements HostProcess {
   readonly memoryBudgetBytes: number = memoryBudgetBytes();
   readonly queueWeight: number = queueWeight();
   readonly #garbageLimit = new GarbageLimit();
-  readonly #operatingSystem = `${type()} ${release()} ${machine()}`;
-  readonly #systemMemory = totalmem();
+  readonly #operatingSystem = `${type()} ${unlessForbidden(release, 'unknown')} ${machine()}`;
+  readonly #systemMemory = unlessForbidden(totalmem, 0);
   #sample: KernelSample | null = null;
 
   constructor() {

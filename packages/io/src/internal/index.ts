@@ -1,6 +1,8 @@
 // For the other packages of slotmesh. The root exports some of these names with adapters for earlier releases. This entry may change in any release.
 
 export { type CloseReason, Connection } from '../connection.ts';
+export { inheritOwner } from '../file-owner.ts';
+export { unlessForbidden } from '../forbidden.ts';
 export { listenTcp, listenUnix } from '../listener.ts';
 export { HeldLock, lockWord } from '../lock/held-lock.ts';
 export { heapLimitBytes, isAddressSpaceLimited, queueWeight } from '../memory-limits.ts';

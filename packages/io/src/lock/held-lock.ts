@@ -22,6 +22,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { errorCode, FileError, FileLockedError } from '../errors.ts';
+import { inheritOwner } from '../file-owner.ts';
+import { unlessForbidden } from '../forbidden.ts';
 import { isSameProcess, processIdentity } from '../process-identity.ts';
 import { stemOf } from '../temporary-files.ts';
 import { flock } from './flock.ts';
@@ -61,8 +63,11 @@ export class HeldLock {
     let lock: HeldLock | undefined;
     try {
       writeFileSync(own, '', { flag: 'wx' });
+      inheritOwner(own);
       lock = HeldLock.#prove(own, random, proofs);
-      const identity = processIdentity(process.pid) ?? 'unknown';
+      const identify = (): string => processIdentity(process.pid) ?? 'unknown';
+      // Without a proof, only the identity protects the lock.
+      const identity = lock.word === random ? identify() : unlessForbidden(identify, 'unknown');
       writeFileSync(own, formatHolder({ pid: process.pid, identity, word: lock.word }));
       const contest = new Contest(own, proofs);
       for (const path of paths) {

@@ -16,7 +16,7 @@ const PROBE_MS_MAX = 30_000;
 /** Node.js reports the outcome of `connect` in a later turn, so a thread connects while this one waits. EAGAIN is a full backlog. */
 const PROBE = `
 const { path, outcome } = require('node:worker_threads').workerData;
-const socket = require('node:net').connect(path);
+const socket = new (require('node:net').Socket)();
 const report = (value) => {
   socket.destroy();
   Atomics.store(outcome, 0, value);
@@ -24,7 +24,8 @@ const report = (value) => {
 };
 socket.on('connect', () => report(${LISTENS}));
 socket.on('error', ({ code }) =>
-  report(code === 'EAGAIN' ? ${LISTENS} : code === 'ECONNREFUSED' || code === 'ENOENT' ? ${IS_GONE} : ${UNKNOWN}));`;
+  report(code === 'EAGAIN' ? ${LISTENS} : code === 'ECONNREFUSED' || code === 'ENOENT' ? ${IS_GONE} : ${UNKNOWN}));
+try { socket.connect(path); } catch { report(${UNKNOWN}); }`;
 
 /** With the inode of the folder, because on Windows a copy of the folder would name the same pipe. */
 function socketName(folder: string, word: string): string {
