@@ -276,6 +276,9 @@ importers:
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../../packages/resp
+      '@slotmesh/router':
+        specifier: workspace:^
+        version: link:../../packages/router
       '@slotmesh/server':
         specifier: workspace:^
         version: link:../../packages/server

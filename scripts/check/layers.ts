@@ -182,6 +182,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'prompt',
       'migration',
       'server',
+      'router',
       'proxy-core',
       'memory-host',
       'io',

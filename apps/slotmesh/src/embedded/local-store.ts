@@ -103,14 +103,14 @@ export class LocalStore implements Store {
     return new Caller(this.node, kind, onClosed);
   }
 
-  async stream(kind: StreamKind): Promise<ServerStream> {
-    return (await this.guestStream(kind)).ref();
+  async stream(kind: StreamKind, isWatchBroken = false): Promise<ServerStream> {
+    return (await this.guestStream(kind, isWatchBroken)).ref();
   }
 
   /** For a client on a socket, which decides itself whether it keeps the process alive. */
-  async guestStream(kind: StreamKind): Promise<ServerStream> {
+  async guestStream(kind: StreamKind, isWatchBroken = false): Promise<ServerStream> {
     if (this.node.server.state !== 'running') throw closedError('database', this.failure);
-    const stream = new ServerStream(this.node, kind);
+    const stream = new ServerStream(this.node, kind, isWatchBroken);
     this.#streams.add(stream);
     return stream.on('close', () => this.#streams.delete(stream));
   }
@@ -138,14 +138,19 @@ export class LocalStore implements Store {
     return own !== 0 && (port === 0 || port === own) ? own : this.#ports.listen(port, keepsAlive);
   }
 
-  /** Streams take no more commands, and get the replies to those that they have sent. A client would send them again otherwise. */
-  async drain(): Promise<void> {
+  /**
+   * Streams take no more commands, and get the replies to those that they have sent. A client would send them again otherwise.
+   * Resolves to false if a command may have run without a reply.
+   */
+  async drain(): Promise<boolean> {
     this.#ports.close();
     for (const stream of this.#streams) stream.drain();
     const untilMs = performance.now() + this.closeMsMax;
     while ([...this.#streams].some((one) => one.isWorking) && performance.now() < untilMs) {
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
+    const { fileFailure } = this.node.server.processor.availability;
+    return performance.now() < untilMs && !this.isOver && fileFailure === null;
   }
 
   async stop(): Promise<boolean> {

@@ -2,6 +2,7 @@
 
 import { keepAlive } from '../in-process/keep-alive.ts';
 import type { Database, OpenOptions } from './api.ts';
+import { checkNetPermission } from './deno-permissions.ts';
 import { notOpened } from './errors.ts';
 import { openOrJoin } from './open-folders.ts';
 import { checkArguments } from './options.ts';
@@ -17,6 +18,7 @@ export async function open(first?: unknown, second?: OpenOptions): Promise<Datab
   const options = checkArguments(first, second);
   const release = keepAlive();
   try {
+    checkNetPermission(options);
     return await openOrJoin(options);
   } catch (error) {
     throw notOpened(options.folder, error);

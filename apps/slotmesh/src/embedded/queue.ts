@@ -9,6 +9,14 @@ export class Queue<T> {
   #first: Entry<T> | null = null;
   #last: Entry<T> | null = null;
 
+  get first(): T | undefined {
+    return this.#first?.item;
+  }
+
+  *[Symbol.iterator](): Iterator<T> {
+    for (let entry = this.#first; entry !== null; entry = entry.next) yield entry.item;
+  }
+
   push(item: T): void {
     const entry = { item, next: null };
     if (this.#last === null) this.#first = entry;

@@ -19,7 +19,7 @@ export class ServerStream extends SocketStream {
   #isDraining = false;
   #isClosed = false;
 
-  constructor(node: GuestNode, kind: StreamKind) {
+  constructor(node: GuestNode, kind: StreamKind, isWatchBroken: boolean) {
     super({ allowHalfOpen: true });
     this.#node = node;
     this.#connection = {
@@ -45,6 +45,7 @@ export class ServerStream extends SocketStream {
       kind === 'trusted'
         ? clients.acceptDirect(this.#connection)
         : clients.accept(this.#connection);
+    if (this.#client.session) this.#client.session.watchBroken = isWatchBroken;
   }
 
   /** Drops further commands, and takes all replies however slowly they are read. Before the server ends. */

@@ -10,8 +10,8 @@ export type StreamKind = 'trusted' | 'port';
 /** The ways to a running server, which may be in another process. */
 export interface Backend {
   connect(kind: ConnectionKind, onClosed: () => void): DatabaseConnection;
-  /** Carries RESP, as a socket does. */
-  stream(kind: StreamKind): Promise<Duplex>;
+  /** Carries RESP, as a socket does. With `isWatchBroken`, it begins as if a watched key had changed. */
+  stream(kind: StreamKind, isWatchBroken?: boolean): Promise<Duplex>;
 }
 
 /** The data behind every `open` of one folder in this thread. */

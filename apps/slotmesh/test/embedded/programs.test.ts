@@ -1,13 +1,16 @@
 // Programs that use the built package.
 
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { freePort } from '../../../../scripts/testing/ports.ts';
 import { runTool } from '../../../../scripts/testing/real-redis.ts';
+import { openApart } from '../support/open-apart.ts';
 import { endAll, Program } from '../support/program.ts';
 
 const app = fileURLToPath(new URL('../..', import.meta.url));
@@ -113,4 +116,34 @@ it("ends a script that would fill the heap, and does not count the program's obj
     timeoutMs: 100_000,
   });
   expect(ended).toMatchObject({ code: 0, stdout: '100000 OOM 100\n' });
+});
+
+it("runs under Deno's narrow permissions, or names the missing one", async ({ skip }) => {
+  needProgram('deno', spawnSync('deno', ['--version']).status === 0, skip);
+  const run = (options: string, ...flags: string[]): string => {
+    const file = write(
+      'deno',
+      `try {
+        const db = await open('narrow', ${options});
+        await db.call('INFO');
+        console.log(String(await db.call('INCR', 'n')));
+        await db.close();
+      } catch (error) { console.log(error.code, error.message); }`,
+    );
+    const { stdout, stderr } = spawnSync(
+      'deno',
+      ['run', '--node-modules-dir=manual', ...flags, file],
+      { cwd: directory, encoding: 'utf8' },
+    );
+    return stdout.trim() || stderr;
+  };
+  const files = ['--allow-read=narrow', '--allow-write=narrow'];
+  expect(run('{ port: false }', ...files)).toBe('1');
+  expect(run('{}', ...files, '--allow-net=127.0.0.1')).toBe('2');
+  expect(run('{ port: false }', files[0])).toMatch(/^NOT_OPENED .*--allow-write/);
+  expect(run('{}', ...files)).toMatch(/^NOT_OPENED .*--allow-net=127.0.0.1/);
+  expect(run('{ shared: true }', ...files)).toMatch(/^NOT_OPENED .*--allow-net$/);
+  expect(run('{ shared: true }', ...files, '--allow-net')).toBe('3');
+  await openApart(join(directory, 'narrow'));
+  expect(run('{ port: false }', ...files)).toContain(`in use by process ${process.pid}`);
 });

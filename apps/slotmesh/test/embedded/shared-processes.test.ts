@@ -2,9 +2,10 @@
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { CommandError, DatabaseError, open } from '../../src/index.ts';
@@ -177,3 +178,59 @@ it('shares a folder with another copy of the package, whose errors it recognizes
   await Promise.all([first.close(), second.close()]);
   await expect(second.call('PING')).rejects.toBeInstanceOf(DatabaseError);
 });
+
+it('repeats the reads of extensions and subcommands after a crash, and no guarded write of ioredis', async () => {
+  const { child } = await startHolder(path('kinds'));
+  const db = await openApart(path('kinds'), { shared: true });
+  const [idle, busy] = [1, 2].map(() => new Redis({ Connector: db.Connector }));
+  for (const redis of [idle, busy]) {
+    onTestFinished(() => redis.disconnect());
+    await redis.watch('n');
+  }
+  await stop(child);
+  const lines =
+    'JSON.GET a,BF.EXISTS a x,MEMORY USAGE a,CONFIG GET none,JSON.DEL a,XGROUP DESTROY a g';
+  const calls = lines.split(',').map((line) =>
+    db
+      .connect()
+      .call(...line.split(' '))
+      .catch((error) => error.code),
+  );
+  const transaction = busy.multi().incr('n').exec();
+  child.kill('SIGKILL');
+  await expect(transaction).rejects.toThrow('may have run');
+  expect(await Promise.all(calls)).toEqual([null, 0, null, [], 'NO_REPLY', 'NO_REPLY']);
+  expect(await idle.multi().incr('n').exec()).toBeNull();
+  expect(await busy.incr('n')).toBe(1);
+});
+
+it.runIf(process.getuid?.() === 0)(
+  "admits only the owner to root's socket, and leaves all files to the owner",
+  async () => {
+    const [folder, owner] = [path('owned'), 54_321];
+    chmodSync(directory, 0o755);
+    mkdirSync(folder, 0o755);
+    chownSync(folder, owner, owner);
+    const incrementAs = (user: number) => {
+      const code = `import(${JSON.stringify(BUILT)}).then(async ({ open }) => {
+      process.setgroups([]); process.setgid(${owner}); process.setuid(${user});
+      return (await open(${JSON.stringify(folder)}, { shared: true })).call('INCR', 'n');
+    }).catch((error) => error.code).then(console.log);`;
+      return spawnSync(process.execPath, ['-e', code], {
+        encoding: 'utf8',
+        env: { TMPDIR: directory },
+      }).stdout.trim();
+    };
+    const root = await startHolder(
+      folder,
+      "db.call('SAVE').then(() => process.kill(process.pid, 9))",
+      ['sh', '-c', 'umask 0; exec "$0" "$@"'],
+    );
+    expect([incrementAs(owner), incrementAs(owner + 1)]).toEqual(['1', 'NOT_OPENED']);
+    root.child.stdin.end();
+    await root.ended;
+    const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    expect(names.filter((name) => statSync(join(folder, name)).uid !== owner)).toEqual([]);
+    expect(incrementAs(owner)).toBe('2');
+  },
+);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { forTest, useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { freePort } from '../../../../scripts/testing/ports.ts';
@@ -143,4 +143,55 @@ it('rejects the blocked calls of an attached process that closes, and takes no e
   expect(await calls).toMatchObject([{ reason: { code: 'NO_REPLY' } }, { value: 'OK' }]);
   await holder.call('RPUSH', 'l', 'x');
   expect(await holder.call('LLEN', 'l')).toBe(1);
+});
+
+it.each(['Connector', 'url'])(
+  'keeps the state of ioredis at db.%s through a handover',
+  async (way) => {
+    const holder = await share(way);
+    const db = await share(way);
+    await share(way);
+    const [watching, queuing, waiting, killed] = [1, 2, 3, 4].map(() => {
+      const redis = way === 'url' ? new Redis(db.url) : new Redis({ Connector: db.Connector });
+      onTestFinished(() => redis.disconnect());
+      return redis;
+    });
+    await Promise.all([
+      once(killed, 'close'),
+      killed.client('ID').then((id) => db.call('CLIENT', 'KILL', 'ID', id)),
+    ]);
+    const long = 'x'.repeat(1_000_000);
+    await watching.set('long', long);
+    expect((await watching.get('long')) === long).toBe(true);
+    const sha = await watching.script('LOAD', 'return 7');
+    await watching.client('SETNAME', 'ada');
+    await watching.watch('n');
+    await queuing.multi({ pipeline: false });
+    await queuing.incr('n');
+    const popped = waiting.pipeline().incr('once').blpop('l', 0).incr('once').exec();
+    await expect.poll(() => clients(db)).toContain('blocked_clients:1');
+
+    await holder.close();
+    expect(await watching.client('GETNAME')).toBe('ada');
+    expect(await watching.multi().incr('n').exec()).toBeNull();
+    expect(await queuing.incr('n')).toBe('QUEUED');
+    await expect(queuing.exec()).rejects.toThrow('EXECABORT');
+    const again = await watching.multi().incr('n').evalsha(String(sha), 0).exec();
+    expect(again?.map(([, reply]) => reply)).toEqual([1, 7]);
+    await db.call('RPUSH', 'l', 'a');
+    expect((await popped)?.map(([, reply]) => reply)).toEqual([1, ['l', 'a'], 2]);
+  },
+);
+
+it('closes a connection that would lose its tracking, or the login of an earlier HELLO', async () => {
+  const holder = await share('lost');
+  const db = await share('lost');
+  const [tracking, user] = [db.connect(), db.connect()];
+  await tracking.call('CLIENT', 'TRACKING', 'ON');
+  await db.call('ACL', 'SETUSER', 'ada', 'on', '>p');
+  await user.call('HELLO', 2, 'AUTH', 'ada', 'p');
+  await user.call('HELLO', 2);
+  await holder.close();
+  for (const one of [tracking, user])
+    await expect(one.call('PING')).rejects.toMatchObject({ code: 'CLOSED' });
 });

@@ -1,4 +1,5 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
 export { hazardOf } from '../redirections/hazard.ts';
+export { ReplyEnd } from '../replies/reply-end.ts';
 export { readMemberList } from '../slots/member-list.ts';

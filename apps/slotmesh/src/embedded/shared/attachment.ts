@@ -35,6 +35,8 @@ export class Attachment implements Backend {
   readonly isRemote: boolean;
   /** Resolves when the holder is gone, after the rejections of all requests. */
   readonly ended: Promise<void>;
+  /** The holder has handed over, and no unanswered command of a stream has run. */
+  areStreamsAnswered = false;
   readonly #point: MeetingPoint;
   readonly #socket: Socket;
   readonly #waiting = new Map<number, Waiting>();
@@ -56,8 +58,10 @@ export class Attachment implements Backend {
     socket.write(FIRST_BYTES.calls);
     readMessages<Notice>(socket, (notice) => {
       if (notice.type === 'settings') onSettings(notice.settings);
-      else if (notice.type === 'left') this.#noteNotRunAfter(notice.uncertainUpTo);
-      else this.#settle(notice.id, notice.type, unpack(notice.value));
+      else if (notice.type === 'left') {
+        this.#noteNotRunAfter(notice.uncertainUpTo);
+        this.areStreamsAnswered = notice.areStreamsAnswered === true;
+      } else this.#settle(notice.id, notice.type, unpack(notice.value));
     });
     socket.on('undelivered', (line: string) => {
       const id = /^\{"id":(\d+)/.exec(line)?.[1];
@@ -105,6 +109,14 @@ export class Attachment implements Backend {
     });
   }
 
+  /** Tells the end of the holder from that of one stream, as by CLIENT KILL. No connection has the number 0. */
+  isHolderGone(): Promise<boolean> {
+    return this.request({ type: 'close', connection: 0 }).then(
+      () => false,
+      () => true,
+    );
+  }
+
   connect(kind: ConnectionKind): DatabaseConnection {
     const connection = ++this.#lastConnection;
     const caller =
@@ -124,10 +136,10 @@ export class Attachment implements Backend {
     };
   }
 
-  async stream(kind: StreamKind): Promise<Duplex> {
+  async stream(kind: StreamKind, isWatchBroken = false): Promise<Duplex> {
     const socket = (await this.#point.connect())?.socket;
     if (socket === undefined) throw new Interrupted(false);
-    socket.write(FIRST_BYTES[kind]);
+    socket.write(isWatchBroken ? FIRST_BYTES[kind].toLowerCase() : FIRST_BYTES[kind]);
     this.#streams.add(socket);
     // A holder that is killed resets the connection. Clients reconnect after its end too, and print no error then.
     const { _destroy: destroy } = socket;

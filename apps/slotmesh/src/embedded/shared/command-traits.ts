@@ -1,21 +1,28 @@
-// What a change of the holder needs to know about a command.
+// What a change of the holder needs to know about a command. The server's own table has subcommands and extensions too.
 
-import { COMMANDS } from '@slotmesh/command-table';
+import { CommandFlag, type CommandTable, type Command as Row } from '@slotmesh/command-table';
+import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
+import type { Command } from './connection-state.ts';
 
-/** They change no data, although they lack the flag `readonly`. */
-const HARMLESS = new Set(['PING', 'ECHO', 'TIME', 'INFO', 'WAIT', 'WAITAOF']);
+/** They only report on the server. No flag tells them from the commands that change it. */
+const REPORTS =
+  /^(ping|echo|time|info|wait|waitaof|role|lastsave|(command|pubsub|memory)(\|.*)?)$|\|(get.*|list|len|.*info|id|help|stats|exists|show|dump|cat|users|whoami|dryrun|doctor|latest|histo.*|graph)$/;
 
-function hasFlag(name: string, flag: string): boolean {
-  const lowerCase = name.toLowerCase();
-  const facts = COMMANDS.find((one) => one.name === lowerCase);
-  return facts?.flags?.split(' ').includes(flag) ?? false;
+function rowOf(table: CommandTable, command: Command): Row | null {
+  const words = new CommandDecoder();
+  words.push(encodeCommand(command.slice(0, 2).map((word) => word.slice(0, 1024))));
+  words.next();
+  return table.resolve(words);
 }
 
 /** Whether running it a second time does no harm. */
-export function onlyReads(name: string): boolean {
-  return HARMLESS.has(name) || hasFlag(name, 'readonly');
+export function onlyReads(table: CommandTable, command: Command): boolean {
+  const row = rowOf(table, command);
+  if (row === null) return false;
+  if ((row.flags & CommandFlag.readonly) !== 0) return true;
+  return row.facts.module === undefined && REPORTS.test(row.fullName);
 }
 
-export function mayBlock(name: string): boolean {
-  return hasFlag(name, 'blocking');
+export function mayBlock(table: CommandTable, command: Command): boolean {
+  return rowOf(table, command)?.facts.flags?.split(' ').includes('blocking') ?? false;
 }

@@ -1,12 +1,21 @@
-// What the server remembers of a connection from `db.connect()`, kept as the commands that would bring it about again.
+// What the server remembers of a connection, kept as the commands that would bring it about again.
 
-import { nameOf } from '../refusals.ts';
+import { nameOf, wordOf } from '../refusals.ts';
 
 export type Command = readonly (string | Uint8Array)[];
 
-/** Each replaces the effect of the last one of its name. */
+/** Each replaces the effect of the last one of its name and form. */
 const SETTERS = new Set([
-  ...['AUTH', 'HELLO 2', 'SELECT'],
+  ...[
+    'AUTH',
+    'HELLO 2',
+    'HELLO 3',
+    'SELECT',
+    'READONLY',
+    'READWRITE',
+    'CLIENT SETINFO',
+    'CLIENT CAPA',
+  ],
   ...['CLIENT SETNAME', 'CLIENT NO-EVICT', 'CLIENT NO-TOUCH', 'CLIENT IMPORT-SOURCE'],
 ]);
 const ENDS_TRANSACTION = new Set(['EXEC', 'DISCARD', 'RESET']);
@@ -18,6 +27,8 @@ export function onlySetsState(name: string): boolean {
 
 export class ConnectionState {
   isWatching = false;
+  /** A new holder cannot restore this: it does not know which keys the client has cached. */
+  isTracking = false;
   /** MULTI and the commands after it, also those that were refused; empty outside a transaction. */
   transaction: Command[] = [];
   #setters = new Map<string, Command>();
@@ -43,7 +54,10 @@ export class ConnectionState {
     else if (isInTransaction || name === 'RESET') {
       const [, ...queued] = this.transaction.splice(0);
       this.isWatching = false;
-      if (name === 'RESET') this.#setters.clear();
+      if (name === 'RESET') {
+        this.#setters.clear();
+        this.isTracking = false;
+      }
       if (!Array.isArray(reply)) return;
       for (const [i, one] of queued.entries()) this.#noteSetter(one, reply[i]);
     } else if (reply instanceof Error) return;
@@ -54,8 +68,15 @@ export class ConnectionState {
 
   #noteSetter(command: Command, reply: unknown): void {
     const name = nameOf(command);
-    if (!SETTERS.has(name) || reply instanceof Error) return;
-    this.#setters.delete(name);
-    this.#setters.set(name, command);
+    if (reply instanceof Error) return;
+    if (name === 'CLIENT TRACKING') this.isTracking = wordOf(command[2] ?? '') === 'ON';
+    if (!SETTERS.has(name)) return;
+    // A plain HELLO leaves the login of an earlier one in place.
+    const form =
+      name === 'CLIENT SETINFO'
+        ? wordOf(command[2] ?? '')
+        : name.startsWith('HELLO') && command.length;
+    this.#setters.delete(`${name} ${form}`);
+    this.#setters.set(`${name} ${form}`, command);
   }
 }

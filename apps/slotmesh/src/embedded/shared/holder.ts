@@ -111,15 +111,16 @@ export class Holder {
 
   #serve(socket: Socket, first: string): void {
     if (socket.destroyed) return;
+    const kind = first.toUpperCase();
     if (first === FIRST_BYTES.calls) {
       // During a handover it waits for the end of the socket, and then looks for the next holder.
       if (this.#stopped !== null) return;
       const peer = new Peer(socket, this.store, this.listen);
       this.#peers.set(socket, peer);
       this.#announce([peer]);
-    } else if (first === FIRST_BYTES.trusted || first === FIRST_BYTES.port) {
+    } else if (kind === FIRST_BYTES.trusted || kind === FIRST_BYTES.port) {
       if (this.#stopped !== null) return;
-      this.store.guestStream(first === FIRST_BYTES.port ? 'port' : 'trusted').then(
+      this.store.guestStream(kind === FIRST_BYTES.port ? 'port' : 'trusted', first !== kind).then(
         (stream) => relay(socket, stream),
         () => socket.destroy(),
       );
@@ -141,9 +142,15 @@ export class Holder {
 
   async #stop(): Promise<boolean> {
     const store = this.#store;
+    let isDrained = false;
     try {
       if (store === null) return true;
-      await Promise.all([store.drain(), ...[...this.#peers.values()].map((peer) => peer.drain())]);
+      [isDrained] = await Promise.all([
+        store.drain(),
+        ...[...this.#peers.values()].map((peer) => peer.drain()),
+      ]);
+      // A call may have woken a blocked stream meanwhile.
+      isDrained &&= await store.drain();
       this.#announce();
       return await store.stop();
     } finally {
@@ -153,17 +160,20 @@ export class Holder {
       try {
         this.#lock.release();
       } finally {
-        await this.#dismiss(store?.closeMsMax ?? 0);
+        await this.#dismiss(store?.closeMsMax ?? 0, isDrained);
       }
     }
   }
 
   /** Waits until the kernel has the last replies. */
-  async #dismiss(waitMsMax: number): Promise<void> {
-    for (const peer of this.#peers.values()) peer.send({ type: 'left', uncertainUpTo: 0 });
+  async #dismiss(waitMsMax: number, isDrained: boolean): Promise<void> {
     // Streams pass their last bytes on in this turn, unless their sockets are full.
     await new Promise((resolve) => setImmediate(resolve));
     const sockets = [...this.#sockets];
+    const areStreamsAnswered =
+      isDrained && sockets.every((one) => this.#peers.has(one) || one.writableLength === 0);
+    for (const peer of this.#peers.values())
+      peer.send({ type: 'left', uncertainUpTo: 0, areStreamsAnswered });
     const closings = sockets.map((socket) => new Promise((resolve) => socket.on('close', resolve)));
     for (const socket of sockets) {
       const isFullStream = socket.writableNeedDrain && !this.#peers.has(socket);

@@ -4,6 +4,7 @@
 // After a crash a write may have run, so it fails with NO_REPLY and is never sent again. Nobody has watched the keys of WATCH in between,
 // so EXEC answers as if one had changed.
 
+import type { CommandTable } from '@slotmesh/command-table';
 import { type CommandArgument, encodedCommand } from '../../in-process/argument.ts';
 import { CommandError } from '../../in-process/command-error.ts';
 import { keepAlive } from '../../in-process/keep-alive.ts';
@@ -30,6 +31,7 @@ interface Call {
 
 export interface ConnectionOwner {
   readonly closeMsMax: number;
+  table(): CommandTable;
   /** A call waits for a holder. */
   wake(): void;
   /** A command has succeeded. */
@@ -133,6 +135,12 @@ export class LastingConnection implements DatabaseConnection {
   }
 
   async resume(backend: Backend): Promise<void> {
+    if (this.#state.isTracking) {
+      this.#failure ??= closedError(
+        'connection',
+        new Error('CLIENT TRACKING has ended with the holder'),
+      );
+    }
     if (this.#failure !== null) return this.fail(this.#failure);
     this.#backend = backend;
     this.#giveUpUncertainCalls();
@@ -166,7 +174,7 @@ export class LastingConnection implements DatabaseConnection {
       state.note(call.command, null);
       call.mayHaveRun = false;
       if (isInTransaction ? name !== 'EXEC' : onlySetsState(name)) continue;
-      if (onlyReads(name)) {
+      if (onlyReads(this.#owner.table(), call.command)) {
         reads.push(call);
         continue;
       }

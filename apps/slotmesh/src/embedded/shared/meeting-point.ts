@@ -5,12 +5,23 @@
 // that cannot reach it, as in another container, creates a file in the data folder. Then the holder listens there too.
 
 import { once } from 'node:events';
-import { existsSync, lstatSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { errorCode } from '@slotmesh/io';
-import { HeldLock, lockWord, socketAddress } from '@slotmesh/io/internal';
+import { HeldLock, lockWord, socketAddress, unlessForbidden } from '@slotmesh/io/internal';
+import { restrictSocket } from './socket-access.ts';
 
 const LOCK = 'slotmesh-shared';
 const REQUEST = 'slotmesh-shared.wanted';
@@ -45,7 +56,7 @@ function privateFolder(): string | null {
 export class MeetingPoint {
   readonly name: string;
   readonly #folder: string;
-  readonly #private = privateFolder();
+  readonly #private = unlessForbidden(privateFolder, null);
   readonly #closers = new Map<string, () => void>();
 
   constructor(folder: string, word: string) {
@@ -91,12 +102,34 @@ export class MeetingPoint {
   }
 
   async #listenIn(place: string, accept: (socket: Socket) => void): Promise<void> {
-    const address = socketAddress(place, this.name);
+    if (place !== this.#folder || process.platform === 'win32')
+      return this.#bind(place, join(place, this.name), accept);
+    // A new socket follows the umask, so it stays out of reach until it has its rights.
+    const hidden = mkdtempSync(join(place, '_'));
+    // No longer than the final path, because the address of a socket has little room.
+    const path = join(hidden, this.name.slice(hidden.length - place.length));
+    try {
+      await this.#bind(place, path, accept);
+      restrictSocket(path, place);
+      renameSync(path, join(place, this.name));
+    } catch (error) {
+      this.#closers.get(place)?.();
+      throw error;
+    } finally {
+      removeQuietly(path);
+      rmdirSync(hidden);
+    }
+  }
+
+  /** Creates the socket for `place` at `path`. */
+  async #bind(place: string, path: string, accept: (socket: Socket) => void): Promise<void> {
+    const address = socketAddress(dirname(path), basename(path));
     if (address === null) throw new Error(`the path ${place} is too long for a socket`);
     const listener = createServer({ allowHalfOpen: true }, accept).on('error', () => undefined);
     const close = (): void => {
       this.#closers.delete(place);
       listener.close();
+      removeQuietly(join(place, this.name));
       address.release();
     };
     this.#closers.set(place, close);
@@ -139,7 +172,12 @@ export class MeetingPoint {
 
   /** Asks the holder to listen in the data folder. */
   request(): void {
-    writeFileSync(join(this.#folder, REQUEST), '');
+    try {
+      writeFileSync(join(this.#folder, REQUEST), '', { flag: 'wx' });
+    } catch (error) {
+      // The file may be another user's.
+      if (errorCode(error) !== 'EEXIST') throw error;
+    }
   }
 
   /** The holder was only slow to listen. */

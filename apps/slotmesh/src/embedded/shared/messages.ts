@@ -8,6 +8,7 @@ import { DatabaseError, type DatabaseErrorCode } from '../errors.ts';
 import type { Directives, Wishes } from '../options.ts';
 import type { ConnectionKind } from '../store.ts';
 
+/** In lower case, the stream begins with a broken WATCH. Releases up to 0.5.0 close such a stream. */
 export const FIRST_BYTES = { calls: 'C', trusted: 'T', port: 'P' } as const;
 
 /** What the next holder needs to run the same database. */
@@ -38,8 +39,12 @@ export type NumberedRequest = Request & { readonly id: number };
 export type Notice =
   | { readonly type: 'reply' | 'error'; readonly id: number; readonly value: unknown }
   | { readonly type: 'settings'; readonly settings: Settings }
-  /** The holder's last message. Unanswered requests after `uncertainUpTo` have not run. */
-  | { readonly type: 'left'; readonly uncertainUpTo: number };
+  /** The holder's last message. Unanswered requests after `uncertainUpTo` have not run. With `areStreamsAnswered`, nor have those of streams. */
+  | {
+      readonly type: 'left';
+      readonly uncertainUpTo: number;
+      readonly areStreamsAnswered?: boolean;
+    };
 
 /** A command, a reply or an error, as a value that JSON has. */
 export function pack(value: unknown): unknown {

@@ -4,7 +4,6 @@ import type { Socket } from 'node:net';
 import type { DatabaseConnection } from '../api.ts';
 import { Caller } from '../caller.ts';
 import type { LocalStore } from '../local-store.ts';
-import { nameOf } from '../refusals.ts';
 import { mayBlock } from './command-traits.ts';
 import {
   lineOf,
@@ -107,7 +106,8 @@ export class Peer {
   #wasBlocked({ connection, kind, command }: CallRequest, error: unknown): boolean {
     if (this.#withheld === null || (error as { code?: string }).code !== 'NO_REPLY') return false;
     if (this.#blocked.has(connection)) return true;
-    if (!mayBlock(nameOf(unpack(command) as string[]))) return false;
+    const { table } = this.#store.node.server.config.extensions.served;
+    if (!mayBlock(table, unpack(command) as string[])) return false;
     if (kind === 'own') this.#blocked.add(connection);
     return true;
   }

@@ -2,6 +2,7 @@
 // A holder whose program has nothing left to do hands over, and looks again only if a call comes after all.
 
 import type { Duplex } from 'node:stream';
+import type { CommandTable } from '@slotmesh/command-table';
 import { errorCode } from '@slotmesh/io';
 import { keepAlive } from '../../in-process/keep-alive.ts';
 import type { DatabaseConnection } from '../api.ts';
@@ -14,6 +15,7 @@ import { Attachment, Interrupted } from './attachment.ts';
 import { Holder } from './holder.ts';
 import { KnownScripts } from './known-scripts.ts';
 import { LastingConnection } from './lasting-connection.ts';
+import { type HolderStream, LastingStream } from './lasting-stream.ts';
 import { MeetingPoint } from './meeting-point.ts';
 import type { Settings } from './messages.ts';
 import { addEndTask, removeEndTask } from './process-end.ts';
@@ -48,6 +50,7 @@ export class SharedStore implements Store {
   #steppedDown: Promise<boolean> = Promise.resolve(true);
   /** Those of the last holder; null before the first. */
   #lastSettings: Settings | null = null;
+  #table: CommandTable | null = null;
   #release: (() => void) | null = null;
 
   private constructor(parts: StoreParts & { readonly folder: string }) {
@@ -71,6 +74,11 @@ export class SharedStore implements Store {
 
   get password(): string {
     return this.#settings?.directives.requirepass ?? '';
+  }
+
+  #commandTable(): CommandTable {
+    this.#table ??= this.#parts.options.newConfig().extensions.served.table;
+    return this.#table;
   }
 
   // ---- finding the holder ------------------------------------------------------------------------------------------
@@ -210,6 +218,7 @@ export class SharedStore implements Store {
       kind,
       {
         closeMsMax: this.#settings?.closeMsMax ?? 0,
+        table: () => this.#commandTable(),
         wake: this.#wake,
         ran: (command) => this.#scripts.note(command),
         closed: (closed) => {
@@ -223,8 +232,17 @@ export class SharedStore implements Store {
     return connection;
   }
 
-  stream(kind: StreamKind): Promise<Duplex> {
-    return this.#withRole((role) => backendOf(role).stream(kind));
+  async stream(kind: StreamKind): Promise<Duplex> {
+    const open = async (isWatchBroken: boolean): Promise<HolderStream> => {
+      if (this.isOver) throw closedError('database');
+      return this.#withRole(async (role) => ({
+        stream: await backendOf(role).stream(kind, isWatchBroken),
+        attachment: role instanceof Attachment ? role : null,
+      }));
+    };
+    const first = await open(false);
+    if (first.attachment === null) return first.stream;
+    return new LastingStream(first, open, (command) => this.#scripts.note(command));
   }
 
   async adopt({ directives, extensionNames }: Wishes): Promise<void> {
