@@ -23,8 +23,6 @@ export const DEFAULT_WORK_MAX = 500_000_000;
 const WORK_PER_DOCUMENT_BYTE = 16;
 /** The work of visiting one value. */
 export const VISIT_WORK = 16;
-/** The work of decoding two scalars to compare them. */
-export const COMPARE_WORK = 64;
 
 /** What one command may still spend. A replayed command has no limit, because its primary has accepted it. */
 export class Budget {

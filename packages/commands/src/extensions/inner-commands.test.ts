@@ -147,9 +147,6 @@ test.each([
   ['GET c', 'the key c is not declared with arg.key()'],
   ['DEL a b', 'the key b is not declared with arg.writableKey()'],
   ['SORT a ALPHA STORE c', 'the key c is not declared'],
-  ['XREADGROUP GROUP g c STREAMS b >', 'the key b is not declared with arg.writableKey()'],
-  ['SORT a ALPHA GET c*', 'keys that are not declared'],
-  ['SORT_RO a LIMIT 0 1 by c*->f', 'keys that are not declared'],
   ['CLUSTERSCAN a', 'it names no key'],
   ['FLUSHALL', 'it names no key'],
   ['SELECT 1', 'it names no key'],
@@ -243,6 +240,27 @@ test.each([2, 700])('the groups of a stream with %i entries are restored', (size
   for (line of lines.split(/[;\n]\s*/)) {
     expect([ask('TRY a b'), state()], line).toEqual(['-ERR refused\r\n', before]);
   }
+});
+
+test('XREADGROUP is undone also for a key that is not declared as writable', () => {
+  const { ask } = start((_, { execute }) => [
+    execute(...'XREADGROUP GROUP g c STREAMS b >'.split(' ')),
+    refuse(),
+  ]);
+  ask('XADD b 1 to ada');
+  ask('XGROUP CREATE b g 0');
+  const before = ask('XINFO STREAM b FULL');
+  expect([ask('TRY a b'), ask('XINFO STREAM b FULL')]).toEqual(['-ERR refused\r\n', before]);
+});
+
+test('a pattern of SORT may lead only to declared keys', () => {
+  const { ask } = start(({ a }, { execute }) =>
+    execute('SORT', a, 'ALPHA', 'GET', '*', 'STORE', a),
+  );
+  for (const line of ['RPUSH a b', 'SET b c', 'SET c secret']) ask(line);
+  expect(ask('TRY a b')).toBe(':1\r\n');
+  expect(ask('TRY a b')).toContain('keys that are not declared');
+  expect(ask('LINDEX a 0')).toBe(bulk('c'));
 });
 
 test('SORT may have patterns that lead to no key', () => {

@@ -7,8 +7,8 @@ import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/comman
 import { sortPatternsOf } from '@slotmesh/command-table/internal';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { CommandError, type Reply } from '@slotmesh/extension';
-import { formatDouble } from '@slotmesh/resp';
-import { printedOf } from '../bytes/bytes.ts';
+import { formatDouble, latin1 } from '@slotmesh/resp';
+import { latin1Of, printedOf } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { HalfChangedError } from '../data/errors.ts';
 import { requireWorkingMemory } from '../data/results/working-memory.ts';
@@ -70,7 +70,8 @@ export class InnerCommands {
       const command = this.#admit();
       if ((command.flags & CommandFlag.pubsub) === 0) this.#lendKeys(cursor, command);
       else scope.openUndoLevel();
-      this.#call(command);
+      if (sortPatternsOf(command.fullName, this.#args).length > 0) this.#sort(cursor, command);
+      else this.#call(command);
       this.#replies.isBinary = isBinary;
       const result = reply.read(this.#replies.read);
       if (result instanceof CommandError) throw result;
@@ -141,8 +142,6 @@ export class InnerCommands {
     if ((flags & REFUSED) !== 0 || fullName === 'migrate') return 'it cannot be undone';
     const isKeyless = command.keys.length === 0 || fullName === 'clusterscan';
     if (isKeyless && fullName !== 'publish') return 'it names no key';
-    if (sortPatternsOf(fullName, args).length > 0)
-      return 'a pattern with * reads keys that are not declared';
     if ((flags & CHANGES) === 0) return null;
     if ((context.command.flags & CommandFlag.write) === 0)
       return 'no key is declared with arg.writableKey()';
@@ -163,14 +162,12 @@ export class InnerCommands {
     }
     const found = this.#found;
     findKeys(command, this.#args, found);
-    // XREADGROUP changes its groups, although its keys have the flag RO, as in Redis.
-    const changesAll = command.fullName === 'xreadgroup';
     for (let i = 0; i < found.count; i++) {
       this.#lendKey(
         cursor,
         command,
         found.positions[i],
-        mayChange && (changesAll || !found.flagsAt(i).startsWith('RO')),
+        mayChange && !found.flagsAt(i).startsWith('RO'),
       );
     }
   }
@@ -183,7 +180,26 @@ export class InnerCommands {
         `the key ${name} is not declared with arg.${mayChange ? 'writableKey' : 'key'}()`,
       );
     }
-    key.lendToCommand(command, this.#args, mayChange);
+    // XREADGROUP changes its groups, although its keys have the flag RO, as in Redis.
+    key.lendToCommand(command, this.#args, mayChange || command.fullName === 'xreadgroup');
+  }
+
+  /** The patterns of SORT show their keys only while it runs. An undeclared one is not read, and fails the handler afterwards. */
+  #sort({ keys, scope }: ArgumentCursor, command: Command): void {
+    const { server } = this.#context;
+    const names = new Set(keys.map(({ argument }) => latin1Of(scope.args, argument)));
+    for (const key of keys) key.lendToCommand(command, this.#args, false);
+    let isDeclared = true;
+    server.mayFollowPattern = (key, length) => {
+      isDeclared &&= names.has(latin1(key, 0, length));
+      return isDeclared;
+    };
+    try {
+      this.#call(command);
+    } finally {
+      server.mayFollowPattern = null;
+    }
+    if (!isDeclared) throw new TypeError('a pattern of SORT leads to keys that are not declared');
   }
 
   #call(command: Command): void {

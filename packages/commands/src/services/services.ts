@@ -82,6 +82,8 @@ export abstract class Services {
   nowMs = 0;
   /** Calls that are running inside one another. Changed by call.ts only. */
   callDepth = 0;
+  /** While a handler runs SORT: whether a pattern may lead to the key `key[0, length)`. */
+  mayFollowPattern: ((key: Uint8Array, length: number) => boolean) | null = null;
 
   constructor(ports: Ports, table: CommandTable, expiresElements: (kind: ValueKind) => boolean) {
     this.ports = ports;

@@ -1,5 +1,5 @@
 import { compareBytes } from '../buffers.ts';
-import { COMPARE_WORK, VISIT_WORK } from '../limits.ts';
+import { VISIT_WORK } from '../limits.ts';
 import { isInt64 } from '../text/numbers.ts';
 import { countItems, Items, memberOf } from './items.ts';
 import type { Node } from './node.ts';
@@ -8,7 +8,6 @@ import type { Node } from './node.ts';
 export function compareScalars(a: Node, b: Node): number {
   const { kind } = a;
   if (kind !== b.kind || a.isContainer) return Number.NaN;
-  a.document.work += COMPARE_WORK;
   if (kind === 'string') return compareBytes(a.string(), b.string());
   if (kind !== 'number') return Number(a.isTrue) - Number(b.isTrue);
   const x = a.number();

@@ -56,6 +56,7 @@ export class KeyPattern {
 
   #read(key: Uint8Array, length: number): boolean {
     const { database, server, session, nowMs } = this.#context;
+    if (server.mayFollowPattern?.(key, length) === false) return false;
     const { stats, keyEvents } = server;
     const slot = server.ports.cluster === null ? 0 : keySlotOfRange(key, 0, length);
     if (!database.find(slot, key, 0, length, nowMs)) {
