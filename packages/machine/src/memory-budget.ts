@@ -60,3 +60,8 @@ export class MemoryBudget {
     this.#usedBytes -= bytes;
   }
 }
+
+/** Goes by the code, because a program may hand in a budget from another copy of this package. */
+export function isOverBudget(error: unknown): error is OverBudgetError {
+  return (error as OverBudgetError | null)?.code === 'OVER_BUDGET';
+}

@@ -11,3 +11,9 @@ export function wrongType(what: string, expected: string, value: unknown): TypeE
   const given = value === null ? 'null' : Array.isArray(value) ? 'an array' : typeof value;
   return new TypeError(`${what} must be ${expected}, not ${given}`);
 }
+
+/** An option that is off by default. It refuses text such as `false`, which JavaScript takes for true. */
+export function isOn(name: string, value: unknown): boolean {
+  if (!value || value === true || /^(1|true|yes|on)$/i.test(String(value))) return Boolean(value);
+  throw wrongType(name, 'true or false', value);
+}

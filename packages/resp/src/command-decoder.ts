@@ -9,10 +9,11 @@
 //
 // It allocates nothing per command: arguments are ranges of the chunk, and the state is in fields.
 
+import { isOn } from './argument-types.ts';
 import { ChunkedInput } from './chunked-input.ts';
 import { FINAL_BYTES_MIN } from './final-buffers.ts';
 import { splitInline } from './inline-command.ts';
-import { type CommandLimits, DEFAULT_COMMAND_LIMITS } from './limits.ts';
+import { type CommandLimits, DEFAULT_COMMAND_LIMITS, limitsOf } from './limits.ts';
 import { parseInteger } from './parse-numbers.ts';
 import { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts';
 
@@ -65,8 +66,7 @@ export class CommandArguments implements Arguments {
  * has no meaning.
  */
 export class CommandDecoder implements Arguments {
-  /** Apply from the next command on. Replace them when the client has authenticated. */
-  limits: CommandLimits;
+  private checkedLimits: CommandLimits = DEFAULT_COMMAND_LIMITS;
   count = 0;
   buffer: Uint8Array;
   starts: Int32Array = new Int32Array(FIRST_RANGES);
@@ -87,6 +87,17 @@ export class CommandDecoder implements Arguments {
   constructor(limits: CommandLimits = DEFAULT_COMMAND_LIMITS) {
     this.limits = limits;
     this.buffer = this.input.bytes;
+  }
+
+  /** Apply from the next command on. Replace them when the client has authenticated. */
+  get limits(): CommandLimits {
+    return this.checkedLimits;
+  }
+
+  set limits(limits: CommandLimits) {
+    if (limits === this.checkedLimits) return;
+    isOn('limits.unauthenticated', limits?.unauthenticated);
+    this.checkedLimits = limitsOf(DEFAULT_COMMAND_LIMITS, limits);
   }
 
   /** Number of bytes received that are not part of a returned command. */
@@ -169,7 +180,7 @@ export class CommandDecoder implements Arguments {
     // Most commands have one to nine arguments.
     const digit = bytes[at + 1] - ZERO;
     const isShort = at + 3 < end && endsLine(bytes, at + 2) && digit > 0 && digit < 10;
-    const isPlain = isShort && digit <= this.limits.argumentsMax;
+    const isPlain = isShort && digit <= this.checkedLimits.argumentsMax;
     if (isPlain) input.at = at + 4;
     const count = isPlain ? digit : this.readCount();
     if (count < 0) return CUT;
@@ -192,7 +203,9 @@ export class CommandDecoder implements Arguments {
 
   /** No argument of the current command may end behind this position. */
   private get stopMax(): number {
-    return this.begin + Math.min(this.limits.commandBytesMax ?? 2 ** 30, COMMAND_BYTES_LIMIT);
+    return (
+      this.begin + Math.min(this.checkedLimits.commandBytesMax ?? 2 ** 30, COMMAND_BYTES_LIMIT)
+    );
   }
 
   /**
@@ -204,7 +217,7 @@ export class CommandDecoder implements Arguments {
     const { bytes } = input;
     // `| 0` saves the compiler a check for overflow. Positions stay far below it, because `end` does.
     const end = Math.min(input.end, this.stopMax, USUAL_END_MAX) | 0;
-    const lengthMax = Math.min(this.limits.bulkBytesMax, USUAL_END_MAX) | 0;
+    const lengthMax = Math.min(this.checkedLimits.bulkBytesMax, USUAL_END_MAX) | 0;
     const countMax = Math.min(this.count + this.missing, starts.length) | 0;
     let count = this.count | 0;
     let at = input.at | 0;
@@ -252,7 +265,7 @@ export class CommandDecoder implements Arguments {
 
   /** Reads `*count`. Returns -1 if the line is incomplete, and 0 for a negative count. */
   private readCount(): number {
-    const { input, limits } = this;
+    const { input, checkedLimits: limits } = this;
     const start = input.at;
     const cr = this.findByte(CR, start);
     if (cr < 0) {
@@ -274,7 +287,7 @@ export class CommandDecoder implements Arguments {
 
   /** Reads `$length`. Returns -1 if the line is incomplete. */
   private readBulkLength(): number {
-    const { input, limits } = this;
+    const { input, checkedLimits: limits } = this;
     const { bytes } = input;
     const start = input.at;
     const cr = this.findByte(CR, start);
@@ -331,7 +344,7 @@ export class CommandDecoder implements Arguments {
    */
   private findByte(byte: number, start: number): number {
     const { bytes, end } = this.input;
-    const stop = Math.min(end, start + this.limits.inlineBytesMax + 1);
+    const stop = Math.min(end, start + this.checkedLimits.inlineBytesMax + 1);
     let at = Math.max(start, this.scanned);
     while (at < stop && bytes[at] !== byte && (bytes[at] !== 0 || byte === CR)) at++;
     const found = at < stop && bytes[at] === byte && (byte === LF || at + 1 < end);
@@ -342,7 +355,7 @@ export class CommandDecoder implements Arguments {
   /** Throws if the line that begins at `start` cannot end within the limit. */
   private checkLine(start: number, code: ProtocolErrorCode, text: string): void {
     const { bytes, end } = this.input;
-    const { inlineBytesMax } = this.limits;
+    const { inlineBytesMax } = this.checkedLimits;
     const { scanned } = this;
     const lacksOne =
       scanned + 1 === end && bytes[scanned] === CR && scanned - start <= inlineBytesMax;

@@ -2,11 +2,16 @@
 
 import { DEFAULT_REPLY_LIMITS } from './limits.ts';
 import { ProtocolError } from './protocol-error.ts';
+import { recognizeCopies } from './recognize-copies.ts';
 import { Push, ReplyError, VerbatimText } from './reply.ts';
 import { ReplyWriter } from './reply-writer.ts';
 
 /** Makes {@link encodeReply} write a status such as `+OK` instead of a bulk string. */
 export class SimpleString {
+  static {
+    recognizeCopies(SimpleString, 'SimpleString');
+  }
+
   readonly text: string;
 
   constructor(text: string) {
@@ -43,11 +48,15 @@ function writeValue(writer: ReplyWriter, value: unknown, depth: number): void {
   else if (typeof value === 'string') writer.text(value);
   else if (typeof value === 'boolean') writer.boolean(value);
   else if (typeof value === 'number' || typeof value === 'bigint') writeNumber(writer, value);
+  else if (Array.isArray(value)) {
+    writer.array(value.length);
+    for (const element of value) writeValue(writer, element, depth + 1);
+  } else if (ArrayBuffer.isView(value) && kindOf(value) === 'Uint8Array')
+    writer.bulk(value as Uint8Array);
   else if (value instanceof SimpleString) writer.simple(value.text);
   else if (value instanceof VerbatimText) writer.verbatim(value.format, value.text);
   else if (value instanceof ReplyError) writer.error(value.message);
   else if (value instanceof ProtocolError) writer.protocolError(value);
-  else if (kindOf(value) === 'Uint8Array') writer.bulk(value as Uint8Array);
   else if (value instanceof Error || kindOf(value) === 'Error') {
     writer.error(`ERR ${(value as Error).message.replace(/^ERR /, '')}`);
   } else {
@@ -68,10 +77,6 @@ function beginAggregate(writer: ReplyWriter, value: object): Iterable<unknown> {
   if (value instanceof Push) {
     writer.push(value.items.length);
     return value.items;
-  }
-  if (Array.isArray(value)) {
-    writer.array(value.length);
-    return value;
   }
   const kind = kindOf(value);
   if (kind === 'Set') {

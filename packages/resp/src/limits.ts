@@ -50,3 +50,20 @@ export const DEFAULT_REPLY_LIMITS: ReplyLimits = {
   elementsMax: 2 ** 32 - 1,
   depthMax: 128,
 };
+
+/**
+ * The limits, with the default for each that is left out. A number may be given as text, as environment variables have it.
+ * @throws TypeError that names a limit which is not a number from 0 on
+ */
+export function limitsOf<T extends object>(defaults: T, given: Partial<T> | undefined): T {
+  if (!given || given === defaults) return defaults;
+  if (typeof given !== 'object') throw new TypeError('limits must be an object');
+  let limits = given;
+  for (const name in defaults) {
+    const value: unknown = given[name] ?? defaults[name];
+    const limit = typeof value === 'number' ? value : Number(String(value).trim() || Number.NaN);
+    if (!(limit >= 0)) throw new TypeError(`limits.${name} must be a number from 0 on`);
+    if (limit !== limits[name]) limits = { ...limits, [name]: limit };
+  }
+  return limits as T;
+}

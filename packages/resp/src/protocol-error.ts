@@ -1,3 +1,5 @@
+import { recognizeCopies } from './recognize-copies.ts';
+
 /** What violates the protocol. The codes are stable, for use by programs. */
 export type ProtocolErrorCode =
   /** The first line of a command has no valid number of arguments, or more than the limit. */
@@ -40,6 +42,10 @@ export type ProtocolErrorCode =
  * message stands for one byte (Latin-1), because the message may quote the peer. Answer with `ReplyWriter.protocolError`.
  */
 export class ProtocolError extends Error {
+  static {
+    recognizeCopies(ProtocolError, 'ProtocolError');
+  }
+
   override readonly name = 'ProtocolError';
   readonly code: ProtocolErrorCode;
 

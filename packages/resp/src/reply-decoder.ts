@@ -5,12 +5,13 @@
 // stack with their elements so far. So a reply in many chunks is never read again from its start, and nesting needs no
 // recursion.
 
+import { isOn, wrongType } from './argument-types.ts';
 import { concatBytes } from './bytes.ts';
 import { constantEnd, quote } from './constant-replies.ts';
 import type { ReplyLimits } from './limits.ts';
 import { aggregateOf, OpenAggregate } from './open-aggregate.ts';
 import { parseBigNumber, parseDouble } from './parse-numbers.ts';
-import { type Reply, ReplyError, VerbatimText } from './reply.ts';
+import { type Push, type Reply, ReplyError, VerbatimText } from './reply.ts';
 import { CUT_LENGTH, NULL_LENGTH, ReplyParts, STREAMED } from './reply-parts.ts';
 import { type DecodeText, decodeText, TextReader } from './text-reader.ts';
 
@@ -42,11 +43,19 @@ const SMALL_T = 0x74;
 /** Numbers with this many digits are exact in a double. */
 const SAFE_DIGITS = 15;
 
+/** In the reply to EXEC, such a push is the element for its command. */
+const CONFIRMATION = /^[ps]?(un)?subscribe$/;
+/** Redis 7.0 puts such a push inside a reply if a client publishes to itself. It is no element, so it is returned before that reply. */
+const MESSAGE = /^([ps]?message|invalidate)$/;
+
 /** The current element was read, but it is not a value. */
 const NO_VALUE: unique symbol = Symbol('no value');
 /** Options of {@link ReplyDecoder}. */
 export interface ReplyDecoderOptions {
-  /** Whether to return bulk strings as strings, decoded from UTF-8, instead of bytes. */
+  /**
+   * Whether to return bulk strings as strings, decoded from UTF-8, instead of bytes. If invalid bytes make two keys of a map or set
+   * equal, the decoder throws.
+   */
   readonly strings?: boolean;
   /**
    * Decodes UTF-8, with U+FFFD for invalid bytes. The default uses TextDecoder. In Node.js, `utf8Slice` of a Buffer is
@@ -82,8 +91,10 @@ export class ReplyDecoder extends ReplyParts {
 
   constructor(options: ReplyDecoderOptions = {}) {
     super(options.limits);
-    this.strings = options.strings ?? false;
+    this.strings = isOn('strings', options.strings);
     this.decodeText = options.decodeText ?? decodeText;
+    if (typeof this.decodeText !== 'function')
+      throw wrongType('decodeText', 'a function', this.decodeText);
     this.text = new TextReader(this.decodeText);
   }
 
@@ -363,7 +374,6 @@ export class ReplyDecoder extends ReplyParts {
       if (type === STAR) return null;
       this.fail('INVALID_VALUE', `invalid length after ${quote(type)}`);
     }
-    if (type === GREATER && this.depth > 0) this.fail('MISPLACED', 'a push inside a reply');
     if (length === 0 && type === STAR) return [];
     return this.open(type, paired && length > 0 ? 2 * length : length);
   }
@@ -404,6 +414,7 @@ export class ReplyDecoder extends ReplyParts {
       const value = this.close(last);
       if (value === NO_VALUE) return undefined;
       if (this.depth === 0) return this.deliver(value);
+      if (last.type === GREATER && MESSAGE.test((value as Push).kind)) return value;
       const aggregate = this.openAggregates[this.depth - 1];
       aggregate.items[aggregate.filled++] = value;
       if (aggregate.filled !== aggregate.total) return undefined;
@@ -433,7 +444,16 @@ export class ReplyDecoder extends ReplyParts {
     const { type, items } = aggregate;
     aggregate.items = [];
     this.depth--;
+    if (type === STAR) return items;
     const value = aggregateOf(type, items);
+    if (value === undefined) {
+      this.fail('INVALID_VALUE', 'keys of a map or set are not UTF-8: decode without `strings`');
+    }
+    if (type === GREATER && this.depth > 0) {
+      const { kind } = value as Push;
+      const isKnown = CONFIRMATION.test(kind) || (MESSAGE.test(kind) && !aggregate.streamed);
+      if (!isKnown) this.fail('MISPLACED', 'a push inside a reply');
+    }
     if (type !== BAR) return value;
     if (this.depth === 0) this.pending = value as Map<Reply, Reply>;
     return NO_VALUE;

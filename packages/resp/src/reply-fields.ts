@@ -5,11 +5,17 @@ import { type Reply, VerbatimText } from './reply.ts';
 
 const decoder = new TextDecoder();
 
+/** Whether a reply is a string in any form. node-redis can return a verbatim text as a String object. */
+export function isText(reply: unknown): boolean {
+  if (typeof reply === 'string' || ArrayBuffer.isView(reply)) return true;
+  return reply instanceof VerbatimText || reply instanceof String;
+}
+
 /** The text of a string or a number. */
 export function textOf(reply: unknown): string {
-  if (reply instanceof Uint8Array) return decoder.decode(reply);
+  if (ArrayBuffer.isView(reply)) return decoder.decode(reply as Uint8Array);
   if (reply instanceof VerbatimText) return reply.text;
-  return ['string', 'number', 'bigint'].includes(typeof reply) ? String(reply) : '';
+  return isText(reply) || ['number', 'bigint'].includes(typeof reply) ? String(reply) : '';
 }
 
 /** The elements of an array or a set. */

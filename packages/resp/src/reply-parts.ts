@@ -6,7 +6,7 @@
 
 import { ChunkedInput } from './chunked-input.ts';
 import { quote } from './constant-replies.ts';
-import { DEFAULT_REPLY_LIMITS, type ReplyLimits } from './limits.ts';
+import { DEFAULT_REPLY_LIMITS, limitsOf, type ReplyLimits } from './limits.ts';
 import { parseInteger } from './parse-numbers.ts';
 import { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts';
 import type { Reply } from './reply.ts';
@@ -55,7 +55,7 @@ export abstract class ReplyParts {
   private memoryAt = 0;
 
   constructor(limits: ReplyLimits = DEFAULT_REPLY_LIMITS) {
-    this.limits = limits;
+    this.limits = limitsOf(DEFAULT_REPLY_LIMITS, limits);
   }
 
   /**

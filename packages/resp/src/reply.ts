@@ -2,6 +2,8 @@
 // rarely needs to know the protocol version. RESP3 has more types: one null instead of two, and maps and sets instead of
 // arrays.
 
+import { recognizeCopies } from './recognize-copies.ts';
+
 /**
  * A reply or an element of one:
  *
@@ -43,6 +45,7 @@ export class ReplyError implements Error {
     Object.setPrototypeOf(ReplyError.prototype, Error.prototype);
     const name = { value: 'ReplyError', writable: true, configurable: true };
     Object.defineProperty(ReplyError.prototype, 'name', name);
+    recognizeCopies(ReplyError, 'ReplyError');
   }
 
   declare readonly name: string;
@@ -73,6 +76,10 @@ export class ReplyError implements Error {
 
 /** A text for people, with its format: `txt`, or `mkd` for Markdown. */
 export class VerbatimText {
+  static {
+    recognizeCopies(VerbatimText, 'VerbatimText');
+  }
+
   readonly format: string;
   readonly text: string;
 
@@ -84,6 +91,10 @@ export class VerbatimText {
 
 /** A message that is not a reply to a command, such as a published message or an invalidation. */
 export class Push {
+  static {
+    recognizeCopies(Push, 'Push');
+  }
+
   /** All elements. The first one is the kind. */
   readonly items: readonly Reply[];
 

@@ -414,3 +414,29 @@ describe('properties', () => {
     );
   });
 });
+
+describe.each([1, 1000])('in chunks of %i bytes', (size) => {
+  const decode = (wire: string, strings = true) =>
+    decodeReplies(cut(latin1(wire), [size]), { strings });
+  const [a, b] = ['$1\r\n\xfe\r\n', '$1\r\n\xff\r\n'];
+
+  it.each([
+    `~2\r\n${a}${b}`,
+    `~?\r\n${a}${b}.\r\n`,
+    `*1\r\n%2\r\n${a}:1\r\n${b}:2\r\n`,
+    `|2\r\n${a}:1\r\n${b}:2\r\n:3\r\n`,
+  ])('binary keys are not merged as text: %j', (wire) => {
+    expect(decode(wire).error).toContain('not UTF-8');
+    expect(decode(wire, false).error).toBe('');
+  });
+
+  it('a key that the server repeats keeps its last value', () => {
+    expect(decode(`%2\r\n+k\r\n${a}+k\r\n${b}`).replies).toEqual([new Map([['k', '\ufffd']])]);
+  });
+
+  it('the reply to EXEC has confirmations, and follows the messages inside it', () => {
+    const wire = '*2\r\n>3\r\n+subscribe\r\n+c\r\n:1\r\n>3\r\n+message\r\n+c\r\n+m\r\n:1\r\n:7\r\n';
+    const exec = [new Push(['subscribe', 'c', 1]), 1];
+    expect(decode(wire).replies).toEqual([new Push(['message', 'c', 'm']), exec, 7]);
+  });
+});

@@ -65,6 +65,8 @@ describe('the slot of a command', () => {
     expect(sent).toBe('*4\r\n$7\r\nCOMMAND\r\n$7\r\nGETKEYS\r\n$7\r\nmy.find\r\n$1\r\na\r\n');
     expect(readKeysSlot(valueIn('*2\r\n$1\r\na\r\n$4\r\n{a}2\r\n'))).toBe(keySlot('a'));
     expect(readKeysSlot(valueIn('*2\r\n$1\r\na\r\n$1\r\nb\r\n'))).toBe(SEVERAL_SLOTS);
+    expect(readKeysSlot(['a'])).toBe(keySlot('a'));
+    expect(() => readKeysSlot([null])).toThrow('expected a key');
     expect(readKeysSlot(valueIn('-ERR Invalid command specified\r\n'))).toBe(NO_KEYS);
   });
 });

@@ -1,4 +1,4 @@
-import { recognizeCopies } from '../in-process/recognize-copies.ts';
+import { recognizeCopies } from '@slotmesh/resp/internal';
 
 /** Why a database could not do what was asked for. */
 export type DatabaseErrorCode =

@@ -1,4 +1,4 @@
-import { recognizeCopies } from './recognize-copies.ts';
+import { recognizeCopies } from '@slotmesh/resp/internal';
 
 /** An error reply to a command that was sent with `call`. */
 export class CommandError extends Error {

@@ -6,7 +6,7 @@
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
-import { OverBudgetError } from '@slotmesh/machine';
+import { isOverBudget } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import {
@@ -303,6 +303,6 @@ export class Calls implements CommandCaller {
 
 /** The reply for an exception that reports a limit. Null for any other, which is a bug. */
 function refusalOf(thrown: unknown): string | null {
-  if (thrown instanceof OverBudgetError) return thrown.message;
+  if (isOverBudget(thrown)) return thrown.message;
   return thrown instanceof ArenaFullError ? DATABASE_FULL : null;
 }

@@ -4,7 +4,7 @@
 //   2. After an exception, undo its commands and edits, and reply with an error. Otherwise replicate, store and announce the changes.
 
 import type { Command } from '@slotmesh/extension';
-import { OverBudgetError } from '@slotmesh/machine';
+import { isOverBudget } from '@slotmesh/machine/internal';
 import { latin1 } from '../bytes/bytes.ts';
 import { HalfChangedError } from '../data/errors.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
@@ -105,7 +105,7 @@ function close(scope: CallScope, keys: readonly OpenKey[]): void {
 function errorText(context: CommandContext, extension: string, error: unknown): string {
   const { server, command, session } = context;
   let text = String((error as Error | null)?.message ?? error);
-  if (!isCommandError(error) && !(error instanceof OverBudgetError)) {
+  if (!isCommandError(error) && !isOverBudget(error)) {
     server.ports.server.commandThrew({ command: command.fullName, session, error, isFatal: false });
     text = `ERR the extension ${extension} has failed, and has changed nothing: ${text}`;
   }

@@ -6,7 +6,7 @@
 // But many clients write a whole pipeline before they read a reply, and would wait for ever. So when a client reads nothing, its input
 // is read on into a backlog.
 
-import { OverBudgetError } from '@slotmesh/machine';
+import { isOverBudget } from '@slotmesh/machine/internal';
 import {
   type Arguments,
   CommandDecoder,
@@ -402,7 +402,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
       onAnswered();
     };
     startTask(this.proxy.turn, task, answer, (error: unknown) => {
-      if (error instanceof OverBudgetError) {
+      if (isOverBudget(error)) {
         answer(errorReply(error.message));
         return;
       }

@@ -1,5 +1,6 @@
 // The decoders as async iterators, for programs that read a socket or a file.
 
+import { isOn } from '../argument-types.ts';
 import { CommandDecoder } from '../command-decoder.ts';
 import type { CommandLimits } from '../limits.ts';
 import { ProtocolError } from '../protocol-error.ts';
@@ -24,7 +25,9 @@ export async function* readCommands(
   options: { readonly strings?: boolean; readonly limits?: CommandLimits } = {},
 ): AsyncGenerator<(string | Uint8Array)[], void, undefined> {
   const decoder = new CommandDecoder(options.limits);
-  const convert = options.strings ? strictText() : (bytes: Uint8Array) => new Uint8Array(bytes);
+  const convert = isOn('strings', options.strings)
+    ? strictText()
+    : (bytes: Uint8Array) => new Uint8Array(bytes);
   for await (const chunk of ArrayBuffer.isView(source) ? [source] : source) {
     decoder.push(chunk);
     while (decoder.next()) {

@@ -3,5 +3,6 @@
 export { concatBytes, writeLongCount } from '../bytes.ts';
 export { writeDouble } from '../format-double.ts';
 export { latin1Bytes } from '../latin1.ts';
-export { fieldsOf, type Info, infoOf, listOf, textOf } from '../reply-fields.ts';
+export { recognizeCopies } from '../recognize-copies.ts';
+export { fieldsOf, type Info, infoOf, isText, listOf, textOf } from '../reply-fields.ts';
 export { isWord } from '../words.ts';

@@ -8,8 +8,9 @@ import {
   FoundKeys,
   findKeys,
 } from '@slotmesh/command-table';
-import { keySlotOfRange } from '@slotmesh/crc16-slots';
+import { keySlot, keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
+import { RouterError } from '../errors.ts';
 import { listOf } from '../reply-fields.ts';
 import { readCommands } from './learned-commands.ts';
 
@@ -107,8 +108,10 @@ export function readKeysSlot(reply: Reply): number {
   if (reply instanceof ReplyError) return NO_KEYS;
   let slot = NO_KEYS;
   for (const key of listOf(reply)) {
-    if (!(key instanceof Uint8Array)) continue;
-    const next = keySlotOfRange(key, 0, key.length);
+    if (typeof key !== 'string' && !ArrayBuffer.isView(key)) {
+      throw new RouterError('UNEXPECTED_REPLY', `expected a key, not ${typeof key}`);
+    }
+    const next = keySlot(key);
     if (slot !== NO_KEYS && next !== slot) return SEVERAL_SLOTS;
     slot = next;
   }

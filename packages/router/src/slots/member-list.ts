@@ -1,7 +1,7 @@
 // The reply to CLUSTER NODES. Unlike CLUSTER SLOTS it has the config epochs, and also the nodes that have failed or have no slots.
 
 import type { Reply } from '@slotmesh/resp';
-import { textOf } from '@slotmesh/resp/internal';
+import { isText, textOf } from '@slotmesh/resp/internal';
 
 /** A line of CLUSTER NODES. */
 export interface ListedNode {
@@ -22,7 +22,7 @@ const LINE = /^(\w+) ([^\s@]*):(\d+)(?:@\d+)?(?:,([^\s,]*)\S*)? (\S+) \S+ \S+ \S
 
 /** The members by id. Null if the reply is no such list, for example because the user may not ask for it. */
 export function readMemberList(reply: Reply | undefined): Map<string, ListedNode> | null {
-  if (typeof reply !== 'string' && !(reply instanceof Uint8Array)) return null;
+  if (!isText(reply)) return null;
   const members = new Map<string, ListedNode>();
   for (const [, id, ip, port, hostname = '', words, epoch] of textOf(reply).matchAll(LINE)) {
     const flags = words.split(',');
