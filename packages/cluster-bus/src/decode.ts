@@ -24,7 +24,7 @@ import {
   PREFIX_BYTES,
   PUBLISH_PREFIX_BYTES,
 } from './layout.ts';
-import { type BusLimits, DEFAULT_BUS_LIMITS } from './limits.ts';
+import { type BusLimits, busLimitsOf, DEFAULT_BUS_LIMITS } from './limits.ts';
 import {
   type BareMessage,
   type BusHeader,
@@ -71,7 +71,12 @@ export function decodeBusMessage(
   if (bytes.length < PREFIX_BYTES) {
     throw new BusDecodeError('BUS_BAD_LENGTH', `${bytes.length} bytes are less than any message`);
   }
-  const length = judgeFrame(view, 0, limits);
+  // `frames.map(decodeBusMessage)` passes an index.
+  const length = judgeFrame(
+    view,
+    0,
+    typeof limits === 'number' ? DEFAULT_BUS_LIMITS : busLimitsOf(limits),
+  );
   if (length !== bytes.length) {
     throw new BusDecodeError(
       'BUS_BAD_LENGTH',

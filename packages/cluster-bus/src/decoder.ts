@@ -10,7 +10,7 @@ import { decodeFrame, type Frame } from './decode.ts';
 import { BusDecodeError } from './errors.ts';
 import { judgeFrame } from './frame.ts';
 import { Header, PREFIX_BYTES } from './layout.ts';
-import { type BusLimits, DEFAULT_BUS_LIMITS } from './limits.ts';
+import { type BusLimits, busLimitsOf, DEFAULT_BUS_LIMITS } from './limits.ts';
 import type { BusMessage } from './message.ts';
 import { allocate } from './numbers.ts';
 import { isShortType } from './short/layout.ts';
@@ -58,7 +58,7 @@ export class BusDecoder {
   private judged = false;
 
   constructor(limits: BusLimits = DEFAULT_BUS_LIMITS) {
-    this.limits = limits;
+    this.limits = busLimitsOf(limits);
   }
 
   /** Bytes allocated for the frame that has not arrived completely. */

@@ -2,6 +2,8 @@
 // connection can make them buffer 4 GiB); here a frame above its type's maximum closes the link
 // before anything is kept of it.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+
 /** Maxima of what one frame may hold. Bytes, unless it says otherwise. */
 export interface BusLimits {
   /** Gossip entries of a PING, PONG or MEET; the wire itself ends at 65535. */
@@ -31,3 +33,21 @@ export const DEFAULT_BUS_LIMITS: BusLimits = Object.freeze({
   modulePayloadBytesMax: 64 * 1024 * 1024,
   otherFrameBytesMax: 1024 * 1024,
 });
+
+const RULES: OptionRules<BusLimits> = {
+  gossipEntriesMax: option.amount,
+  extensionBytesMax: option.amount,
+  publishBytesMax: option.amount,
+  modulePayloadBytesMax: option.amount,
+  otherFrameBytesMax: option.amount,
+};
+
+/** `decodeBusMessage` gets the same limits with each message, and checks them once. */
+let lastComplete = DEFAULT_BUS_LIMITS;
+
+/** Adds the defaults. @throws TypeError that names a wrong limit */
+export function busLimitsOf(given: BusLimits): BusLimits {
+  if (given === DEFAULT_BUS_LIMITS || given === lastComplete) return given;
+  lastComplete = readOptions(RULES, given, DEFAULT_BUS_LIMITS, 'limits');
+  return lastComplete;
+}

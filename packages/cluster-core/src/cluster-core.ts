@@ -33,12 +33,12 @@ import type {
   Route,
   RouteRequest,
 } from './contract.ts';
-import { clusterDefaults } from './contract.ts';
 import { FailoverSink } from './failover-sink.ts';
 import { LateResume } from './late-resume.ts';
 import { Lease } from './lease.ts';
 import { comparisonWaitMs, findStrayKeys, mayHaveReplicas, recoveryWaitMs } from './loaded-data.ts';
 import { needsSave, Operator } from './operator.ts';
+import { clusterOptionsOf } from './options.ts';
 import { decideRoute } from './route.ts';
 import { SlotChanges } from './slot-changes.ts';
 
@@ -111,7 +111,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
 
   constructor(parts: WithDefaults<ClusterCoreParts> & { readonly facts: Required<LocalFacts> }) {
     const { topology, random, facts, nowMs } = parts;
-    const options = { ...clusterDefaults, ...parts.options };
+    const options = clusterOptionsOf(parts.options);
     this.topology = topology;
     this.#facts = facts;
     this.#options = options;
@@ -141,7 +141,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
    * table at once, and other nodes get them with the next {@link settle}. The rest takes effect at
    * the next step.
    */
-  set options(options: ClusterOptions) {
+  set options(given: ClusterOptions) {
+    const options = clusterOptionsOf(given);
     this.#isStateStale ||= options.requireFullCoverage !== this.#options.requireFullCoverage;
     this.#options = options;
     this.#applyOptions();

@@ -11,3 +11,15 @@ export function slotShare(index: number, count: number): SlotRange {
   const start = Math.round((index * SLOT_COUNT) / count);
   return { start, end: Math.round(((index + 1) * SLOT_COUNT) / count) - 1 };
 }
+
+/**
+ * Valkey 9.1 takes the internal secret that Redis 8 sends on the bus for that node's IP address, and prints it with whatever
+ * follows it in memory, line ends too.
+ */
+const GARBLED_HOST =
+  /^([0-9a-f]{40} )[0-9a-f]{40}(?![\w-]*(?:\.[\w-]+)+:\d+@).*?(?=:\d+@\d+[ ,])/gms;
+
+/** A reply to CLUSTER NODES in which each such host is empty, which means unknown. */
+export function withoutGarbledHosts(reply: string): string {
+  return reply.replace(GARBLED_HOST, '$1');
+}

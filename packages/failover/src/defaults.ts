@@ -1,3 +1,4 @@
+import { type OptionRules, option } from '@slotmesh/crc16-slots/internal';
 import type { CompleteFacts, FailoverFacts, FailoverOptions } from './contract.ts';
 
 /** The defaults of redis.conf, with the write lease. */
@@ -12,6 +13,20 @@ export const failoverDefaults: FailoverOptions = Object.freeze({
   electionStrategy: 'redis',
   lease: true,
 });
+
+/** What each option may be. */
+export const FAILOVER_RULES: OptionRules<FailoverOptions> = {
+  nodeTimeoutMs: option.amount,
+  replicaValidityFactor: option.amount,
+  migrationBarrier: option.amount,
+  replPingPeriodMs: option.amount,
+  manualFailoverTimeoutMs: option.amount,
+  replicaNoFailover: option.flag,
+  allowReplicaMigration: option.flag,
+  lease: option.flag,
+  electionPolicy: option.object,
+  electionStrategy: option.oneOf(['redis', 'valkey9']),
+};
 
 /** The default facts: a service that replicates nothing. Its replicas are never out of date, so they always stand for election. */
 export const factsWithoutData: FailoverFacts = Object.freeze({

@@ -2,6 +2,7 @@
 // a primary that was replaced. It interoperates with redis-server 7.0 and Valkey. Where it is
 // stricter, the file of the rule says so.
 
+import { readOptions } from '@slotmesh/crc16-slots/internal';
 import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import { assert, unreachable } from '@slotmesh/machine';
 import {
@@ -24,7 +25,7 @@ import type {
   FailoverNotice,
   FailoverOptions,
 } from './contract.ts';
-import { failoverDefaults } from './defaults.ts';
+import { FAILOVER_RULES, failoverDefaults } from './defaults.ts';
 import { Election } from './election.ts';
 import { ManualFailover } from './manual-failover.ts';
 import { ReplicaMigration } from './replica-migration.ts';
@@ -51,7 +52,7 @@ type Reconfiguration = Extract<FailoverNotice, { readonly kind: 'reconfigured' }
  * cluster's state is computed. Time must not go backwards from one call to the next.
  */
 export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
-  options: FailoverOptions;
+  #options: FailoverOptions;
   readonly #topology: Topology;
   readonly #facts: CompleteFacts;
   readonly #voter: Voter;
@@ -67,7 +68,10 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
 
   constructor(parts: WithDefaults<FailoverParts> & { readonly facts: CompleteFacts }) {
     const { topology, random, facts, nowMs } = parts;
-    this.options = { ...failoverDefaults, ...parts.options };
+    this.#options = {
+      ...failoverDefaults,
+      ...readOptions(FAILOVER_RULES, parts.options, failoverDefaults),
+    };
     this.#topology = topology;
     this.#facts = facts;
     this.#voter = new Voter(topology, nowMs, parts.tellsEpochs ?? false);
@@ -76,6 +80,14 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.#migration = new ReplicaMigration(topology);
     this.#shardReturn = new ShardReturn(topology);
     this.#search = new SuccessorSearch(topology, facts);
+  }
+
+  get options(): FailoverOptions {
+    return this.#options;
+  }
+
+  set options(options: FailoverOptions) {
+    this.#options = readOptions(FAILOVER_RULES, options, failoverDefaults);
   }
 
   /** Whether this primary takes no writes and its offset is final. Its headers have to say so. */

@@ -23,7 +23,7 @@ import {
 import { plainHost } from './addresses/ip.ts';
 import { Announcer } from './addresses/own-address.ts';
 import { checkTables, describeView } from './checks.ts';
-import { gossipDefaults, NO_KEYS } from './defaults.ts';
+import { gossipDefaults, gossipOptionsOf, NO_KEYS } from './defaults.ts';
 import { markFailIfAgreed } from './failure.ts';
 import { watchSuccession } from './lease/succession.ts';
 import { announceToMembers, announceToShard, greet, sendPing } from './links/ping.ts';
@@ -59,7 +59,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
 
   constructor(parts: WithDefaults<GossipParts>) {
     const { topology, nowMs, facts = NO_KEYS } = parts;
-    const options = { ...gossipDefaults, ...parts.options };
+    const options = { ...gossipDefaults, ...gossipOptionsOf(parts.options) };
     this.topology = topology;
     this.#context = new GossipContext({ ...parts, options, facts });
     this.#ticker = new Ticker(nowMs);
@@ -79,7 +79,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
    * step.
    */
   set options(options: GossipOptions) {
-    this.#context.options = options;
+    this.#context.options = gossipOptionsOf(options);
     this.#announcer.apply(this.#context);
   }
 

@@ -8,7 +8,7 @@ import { encodeValue, typeOfValue } from './encoding/encode-value.ts';
 import { RdbEncoder } from './encoding/encoder.ts';
 import { RdbError } from './errors.ts';
 import { DEFAULT_VERSION, isValkeyVersion, typeOfByte, VERSION_MAX } from './format.ts';
-import { DEFAULT_RDB_LIMITS, type RdbLimits } from './limits.ts';
+import { type RdbLimits, rdbLimitsOf } from './limits.ts';
 import type { RdbModule, RdbString, RdbValue } from './value.ts';
 import type { RdbCollectionVisitor } from './visitor.ts';
 import { checkWrittenVersion, type RdbWriterOptions } from './writer.ts';
@@ -81,7 +81,7 @@ export function dumpPayload(value: RdbValue, options: DumpOptions = {}): Uint8Ar
 export interface ParseDumpOptions {
   /** The newest version to accept, such as 12. Default: every version that files can have. Valkey 9 has 80. */
   readonly versionMax?: number;
-  /** Overrides for {@link DEFAULT_RDB_LIMITS}. */
+  /** Overrides for `DEFAULT_RDB_LIMITS`. */
   readonly limits?: Partial<RdbLimits>;
   /** Accepts a checksum of zeros, which means that the writer has computed none. Default false. */
   readonly isChecksumOptional?: boolean;
@@ -158,7 +158,7 @@ export function openPayload(
     const reason = 'the checksum does not match the content';
     throw new RdbError('CHECKSUM_MISMATCH', end - CHECKSUM_BYTES - start, reason);
   }
-  const cursor = new Cursor({ ...DEFAULT_RDB_LIMITS, ...options.limits });
+  const cursor = new Cursor(rdbLimitsOf(options.limits));
   cursor.open(bytes, start, footer, -start);
   return { cursor, version };
 }

@@ -17,3 +17,20 @@ export const DEFAULT_RDB_LIMITS: RdbLimits = {
   valueBytesMax: 2 ** 30,
   elementsMax: 2 ** 24,
 };
+
+/** The limits, with the default for each that is left out. @throws TypeError that names a limit which is not a number from 0 on */
+export function rdbLimitsOf(given: Partial<RdbLimits> | undefined): RdbLimits {
+  if (!given) return DEFAULT_RDB_LIMITS;
+  if (typeof given !== 'object') throw new TypeError('limits must be an object');
+  return {
+    stringBytesMax: limitOf('stringBytesMax', given.stringBytesMax),
+    valueBytesMax: limitOf('valueBytesMax', given.valueBytesMax),
+    elementsMax: limitOf('elementsMax', given.elementsMax),
+  };
+}
+
+function limitOf(name: keyof RdbLimits, given: unknown): number {
+  const limit = Number(given ?? DEFAULT_RDB_LIMITS[name]);
+  if (limit >= 0) return limit;
+  throw new TypeError(`limits.${name} must be a number from 0 on`);
+}

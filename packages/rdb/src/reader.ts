@@ -26,7 +26,7 @@ import { CollectionDecoder, isCollection } from './decoding/visit-value.ts';
 import { RdbError, type RdbErrorCode } from './errors.ts';
 import type { RdbEntry, RdbEvent } from './events.ts';
 import { CHECKSUM_SINCE, NO_EXPIRY, Opcode, Type, typeOfByte } from './format.ts';
-import { DEFAULT_RDB_LIMITS, type RdbLimits } from './limits.ts';
+import { type RdbLimits, rdbLimitsOf } from './limits.ts';
 import type { RdbTime } from './value.ts';
 import type { RdbEntryHead, RdbEntryVisitor } from './visitor.ts';
 
@@ -46,7 +46,7 @@ const DATABASE_MAX = 0x7fff_ffff;
 
 /** What to accept in a file, and how to read collections. */
 export interface RdbReaderOptions {
-  /** Overrides for {@link DEFAULT_RDB_LIMITS}. */
+  /** Overrides for `DEFAULT_RDB_LIMITS`. */
   readonly limits?: Partial<RdbLimits>;
   /**
    * Takes the collections of the file while their bytes arrive: then there are no events for them, and the limits for values apply to
@@ -103,7 +103,7 @@ export class RdbReader {
   #failure: RdbError | null = null;
 
   constructor(options: RdbReaderOptions = {}) {
-    const limits = { ...DEFAULT_RDB_LIMITS, ...options.limits };
+    const limits = rdbLimitsOf(options.limits);
     this.#isSliced = options.isSliced ?? false;
     this.#slicesModules = options.slicesModules ?? false;
     this.#scanner = new ItemScanner(limits, this.#isSliced);

@@ -1,5 +1,6 @@
 // The decoder as an async iterator, for programs that read a socket or a capture.
 
+import { option } from '@slotmesh/crc16-slots/internal';
 import { BusDecoder } from '../decoder.ts';
 import { BusDecodeError } from '../errors.ts';
 import type { BusLimits } from '../limits.ts';
@@ -18,6 +19,7 @@ export async function* readBusMessages(
     readonly onDropped?: (error: BusDecodeError) => void;
   } = {},
 ): AsyncGenerator<BusMessage, void, undefined> {
+  option.callback(options.onDropped, 'onDropped');
   const decoder = new BusDecoder(options.limits);
   const next = (): BusMessage | undefined => {
     for (;;) {
