@@ -1,8 +1,9 @@
 // Writes a whole file, so that the oldest of its readers understands every line of it, with the checksum at its end.
 
+import { option } from '@slotmesh/crc16-slots/internal';
 import { checkConf } from './check.ts';
 import { formatHandovers } from './handovers.ts';
-import { formatVarsLabels, type LabelAudience, type NodesConfDialect } from './labels.ts';
+import { DIALECTS, formatVarsLabels, type LabelAudience, type NodesConfDialect } from './labels.ts';
 import { formatNodeLine } from './node-line.ts';
 import type { NodesConf, NodesConfNode } from './nodes-conf.ts';
 import { crc64OfFile, VARS } from './parse.ts';
@@ -19,8 +20,10 @@ export interface FormatOptions {
  */
 export function formatNodesConf(conf: NodesConf, options: FormatOptions = {}): string {
   checkConf(conf);
+  const dialect = options.dialect ?? 'redis7.0';
+  option.oneOf(DIALECTS)(dialect, 'dialect');
   const audience = {
-    dialect: options.dialect ?? 'redis7.0',
+    dialect,
     strayReplicas: strayReplicas(conf.nodes),
   };
   const lines = conf.nodes.map((node) => `${formatNodeLine(node, audience)}\n`);

@@ -20,7 +20,8 @@ import {
  */
 export type NodesConfDialect = 'redis7.0' | 'redis7.2' | 'valkey8.1' | 'valkey9.0' | 'valkey9.1';
 
-const DIALECTS: readonly NodesConfDialect[] = [
+/** The oldest first. */
+export const DIALECTS: readonly NodesConfDialect[] = [
   'redis7.0',
   'redis7.2',
   'valkey8.1',

@@ -19,7 +19,11 @@ import {
 const FIELDS_MIN = 8;
 
 /** What a line said, or null for a node in handshake, which is nobody yet and is not kept. */
-export function parseNodeLine(fields: readonly string[], line: number): NodeDraft | null {
+export function parseNodeLine(
+  fields: readonly string[],
+  line: number,
+  hostLengthMax?: number,
+): NodeDraft | null {
   if (fields.length < FIELDS_MIN) {
     throw new NodesConfError(
       'TOO_FEW_FIELDS',
@@ -29,7 +33,7 @@ export function parseNodeLine(fields: readonly string[], line: number): NodeDraf
   }
   const [id, address, flags, primary, pingSent, pongReceived, epoch, link, ...slots] = fields;
   const reader = new LineReader(id, line);
-  reader.address(address);
+  reader.address(address, hostLengthMax);
   reader.flags(flags);
   reader.primary(primary);
   reader.node.pingSentMs = reader.number(pingSent, 'the time of the last PING');
@@ -52,7 +56,7 @@ class LineReader {
   }
 
   /** `host:port[@busport][,hostname[,name=value]...]` */
-  address(field: string): void {
+  address(field: string, hostLengthMax?: number): void {
     const [place, ...labels] = field.split(',');
     const colon = place.lastIndexOf(':');
     const [port, busPort, ...more] = place.slice(colon + 1).split('@');
@@ -61,7 +65,7 @@ class LineReader {
     node.port = parseDecimal(port);
     // Before Redis 4.0 no line named the bus port.
     node.busPort = busPort === undefined ? node.port + BUS_PORT_OFFSET : parseDecimal(busPort);
-    const isAddress = colon >= 0 && more.length === 0 && isHost(node.host);
+    const isAddress = colon >= 0 && more.length === 0 && isHost(node.host, hostLengthMax);
     if (!isAddress || !isPort(node.port) || !isPort(node.busPort)) {
       throw this.#error('BAD_ADDRESS', `${quote(place)} is not host:port@busport`);
     }

@@ -137,8 +137,8 @@ export function isNodeId(text: string): boolean {
   return ID.test(text);
 }
 
-export function isHost(text: string): boolean {
-  return text.length <= HOST_LENGTH_MAX && HOST.test(text);
+export function isHost(text: string, lengthMax: number = HOST_LENGTH_MAX): boolean {
+  return text.length <= lengthMax && HOST.test(text);
 }
 
 export function isPort(value: number): boolean {

@@ -1,6 +1,7 @@
 // Between a configuration and the table that a running node keeps. What does not survive a restart stays behind: links,
 // failure reports, offsets, handshakes. What a peer of Redis's kind forgets, this forgets too.
 
+import { option, readOptions, wrongType } from '@slotmesh/crc16-slots/internal';
 import {
   type DurableTable,
   NO_LABELS,
@@ -34,6 +35,11 @@ export interface ToTopologyOptions {
 /** The table that a node starts with. Throws NodesConfError where the configuration contradicts itself. */
 export function toTopology(conf: NodesConf, options: ToTopologyOptions): Topology {
   checkNodes(conf.nodes);
+  if (typeof options !== 'object') throw wrongType('options', 'an object with nowMs', options);
+  options = readOptions<ToTopologyOptions>(
+    { nowMs: option.amount, tlsCluster: option.flag },
+    options,
+  );
   const self = conf.nodes.find((node) => node.isSelf)!;
   const topology = new Topology(newNode(self, options));
   for (const node of conf.nodes) {
@@ -119,6 +125,8 @@ export interface FromTopologyOptions {
  * line could hold, whoever announced it, is left out too.
  */
 export function fromTopology(topology: DurableTable, options: FromTopologyOptions = {}): NodesConf {
+  option.flag(options.tlsCluster, 'tlsCluster');
+  option.flag(options.hasVoteMemory, 'hasVoteMemory');
   const nodes = nodesInOrder(topology)
     .filter((node) => !topology.hasStatus(node, StatusBit.handshake))
     .map((node) => nodeOf(topology, node, options.tlsCluster ?? false));

@@ -25,3 +25,18 @@ it('refuses other text, with the line', () => {
   // biome-ignore lint/suspicious/noExplicitAny: the types would refuse it
   expect(() => parseClusterNodes(null as any)).toThrow(TypeError);
 });
+
+it('takes a DNS name in the place of the IP address', () => {
+  const host = `${'sessions-prod.'.repeat(10)}example.com`;
+  expect(parseClusterNodes(LINE.replace('10.0.0.1', host))[0].host).toBe(host);
+});
+
+it('reads the host that Valkey 9.1 prints for Redis 8 as unknown, and refuses other binary bytes', () => {
+  const line = `${'a'.repeat(40)} ${'b'.repeat(40)}\xff\n:7000@17000 master - 0 0 3 connected`;
+  expect(parseClusterNodes(Buffer.from(line, 'latin1'))).toMatchObject([{ host: '', port: 7000 }]);
+  expectRefusal(() => parseClusterNodes(Buffer.from(`${LINE}\xff`, 'latin1')), 'NOT_TEXT', 0);
+});
+
+it('passes on the message of an error', () => {
+  expect(() => parseClusterNodes(new Error('NOPERM no'))).toThrow('is an error: NOPERM no');
+});
