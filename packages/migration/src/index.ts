@@ -47,6 +47,8 @@
  * - **Errors that pass**, such as CLUSTERDOWN, timeouts and failovers, are tried again for `patienceMs`, with the replica that
  *   has replaced a node. All other errors are thrown as `MigrationError`, with a `code`, a message that says what to do, and
  *   `openSlots`. Clients can use open slots.
+ * - **Replies** may be those of ioredis or node-redis, and a rejection may be passed as its call's reply. Let the client return
+ *   bytes, because keys can be binary. A reply that does not fit its command counts as no reply.
  * - **A key on both nodes** (BUSYKEY) moves if the values are the same. If not, the migration fails with `KEY_CONFLICT`, unless
  *   you set `replaceKeys`. After a MIGRATE that timed out, the source's value is the newer one, and replaces the other.
  * - Run one migration per cluster at a time. A second one would finish the open slots of the first.

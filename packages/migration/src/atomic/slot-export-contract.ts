@@ -1,6 +1,7 @@
 // What the source's side of an atomic slot migration (slot-export.ts) needs of its server.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 
 /** The words of Valkey 9. The last three are final. */
 export type SlotExportState =
@@ -94,4 +95,25 @@ export interface SlotExportOptions {
   readonly commit?: SlotCommit | undefined;
   /** This node has restarted during the handover. Writes wait from this time until the outcome is known, and no keys are sent. */
   readonly resumedAtMs?: number | undefined;
+}
+
+const RULES: OptionRules<SlotExportOptions> = {
+  name: option.text,
+  sourceId: option.text,
+  slots: option.object,
+  source: option.object,
+  cluster: option.object,
+  commit: option.object,
+  takeoverMsMax: option.amount,
+  resumedAtMs: option.amount,
+  credentials: option.matching('an array', Array.isArray),
+};
+
+/** @throws TypeError that names a wrong or missing option */
+export function slotExportOptionsOf(given: SlotExportOptions): SlotExportOptions {
+  const options = readOptions(RULES, given, { credentials: [] });
+  for (const name of ['name', 'sourceId', 'slots', 'takeoverMsMax', 'source', 'cluster'] as const) {
+    if (options[name] === undefined) throw new TypeError(`${name} is missing`);
+  }
+  return options;
 }

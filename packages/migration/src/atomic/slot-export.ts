@@ -21,7 +21,12 @@
 
 import { type CommandArgument, encodeCommands, ReplyDecoder, ReplyError } from '@slotmesh/resp';
 import { BatchWindow } from './batch-window.ts';
-import type { SlotCommit, SlotExportOptions, SlotExportState } from './slot-export-contract.ts';
+import {
+  type SlotCommit,
+  type SlotExportOptions,
+  type SlotExportState,
+  slotExportOptionsOf,
+} from './slot-export-contract.ts';
 import { WriteThrottle } from './write-throttle.ts';
 
 const BATCH_BYTES = 64 * 1024;
@@ -117,7 +122,8 @@ export class SlotExport {
   /** The last look at whether the changes become fewer. */
   #look: { readonly sent: number; readonly left: number } | null = null;
 
-  constructor(options: SlotExportOptions) {
+  constructor(given: SlotExportOptions) {
+    const options = slotExportOptionsOf(given);
     this.#options = options;
     this.#throttle = new WriteThrottle(options.source);
     if (options.resumedAtMs === undefined) return;

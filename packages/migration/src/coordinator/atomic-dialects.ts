@@ -3,8 +3,9 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Reply } from '@slotmesh/resp';
-import type { ClusterAccess, Command } from './cluster-access.ts';
+import type { ClusterAccess, Command, Order } from './cluster-access.ts';
 import { fieldsOf, infoOf, textOf } from './replies.ts';
+import { errorOf } from './reply-errors.ts';
 import { type ServerKind, serverKindOf } from './server-kind.ts';
 import type { ClusterReply, ClusterTask } from './task.ts';
 
@@ -106,17 +107,29 @@ export function isRunning({ state }: AtomicJob): boolean {
   return state === 'connecting' || state === 'running';
 }
 
-/** The slots of all atomic migrations that are running, also those of other clients. Needs a recent look at the cluster. */
-export function* slotsInFlight(cluster: ClusterAccess): ClusterTask<SlotSet> {
+/**
+ * The slots of all atomic migrations that are running, also those of other clients. Needs a recent look at the cluster.
+ * @throws MigrationError with `needsAll`, if a primary cannot answer now
+ */
+export function* slotsInFlight(
+  cluster: ClusterAccess,
+  { needsAll = false }: { readonly needsAll?: boolean } = {},
+): ClusterTask<SlotSet> {
+  function* ask(orders: readonly Order[]): ClusterTask<readonly ClusterReply[]> {
+    const replies = yield* cluster.exchange(orders);
+    for (const [i, { node, commands }] of orders.entries()) {
+      const error = errorOf(replies[i], cluster.nameOf(node), commands[0]);
+      if (needsAll && error?.isPassing) throw error;
+    }
+    return replies;
+  }
   const primaries = [...cluster.views.keys()];
-  const infos = yield* cluster.exchange(
-    primaries.map((node) => ({ node, commands: [['INFO', 'server']] })),
-  );
+  const infos = yield* ask(primaries.map((node) => ({ node, commands: [['INFO', 'server']] })));
   const leaders = primaries.flatMap((node, i) => {
     const dialect = dialectOf(serverKindOf(infoOf(infos[i])));
     return dialect === null ? [] : [{ node, dialect, commands: [dialect.list] }];
   });
-  const replies = yield* cluster.exchange(leaders);
+  const replies = yield* ask(leaders);
   return leaders
     .flatMap(({ dialect }, i) => jobsOf(dialect, replies[i]))
     .filter(isRunning)

@@ -9,6 +9,7 @@ import { briefly } from '../plan/wording.ts';
 import { type AtomicDialect, type AtomicJob, isRunning, jobsOf } from './atomic-dialects.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
+import { isFailure } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
 import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
 import { requireOwner, type SlotMove } from './slot-mover.ts';
@@ -71,8 +72,10 @@ function* start(
   const commands = [dialect.list, command, dialect.list];
   const [before, reply, after] = yield* cluster.exchange([{ node: leader, commands }]);
   const earlier = jobsOf(dialect, before);
-  const isOurs = (job: AtomicJob) =>
-    job.slots.equals(slots) && (isRunning(job) || !earlier.some(({ name }) => name === job.name));
+  // Without the first list, an old migration of the same slots would pass for this one.
+  const isNew = (job: AtomicJob) =>
+    !isFailure(before) && !earlier.some(({ name }) => name === job.name);
+  const isOurs = (job: AtomicJob) => job.slots.equals(slots) && (isRunning(job) || isNew(job));
   const job = jobsOf(dialect, after).find(isOurs);
   if (job !== undefined) return job;
   const name = cluster.nameOf(leader);

@@ -3,6 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type CommandArgument, type Reply, ReplyError } from '@slotmesh/resp';
 import { type ClusterView, isReached, ownEntryOf, parseClusterView } from '../plan/cluster-view.ts';
+import { readReplies } from './caller-replies.ts';
 import { MigrationError } from './errors.ts';
 import { databasesOf, infoOf, isFailure, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
@@ -290,7 +291,7 @@ export class ClusterAccess {
   }
 
   *wait(ms: number): ClusterTask<void> {
-    this.take(yield { kind: 'wait', ms: Math.min(ms, WAIT_MAX_MS) });
+    this.nowMs = (yield { kind: 'wait', ms: Math.min(ms, WAIT_MAX_MS) }).nowMs;
   }
 
   /** Like {@link exchange}, for nodes that need not be part of the cluster. */
@@ -299,13 +300,17 @@ export class ClusterAccess {
     extraMs = 0,
   ): ClusterTask<readonly ClusterReply[]> {
     const timeoutMs = this.#replyTimeoutMs + extraMs;
-    return this.take(yield { kind: 'call', calls: calls.map((call) => ({ ...call, timeoutMs })) });
+    const answer = yield { kind: 'call', calls: calls.map((call) => ({ ...call, timeoutMs })) };
+    return this.take(answer, calls);
   }
 
   /** Takes the answer to a request. */
-  take({ nowMs, replies }: ClusterAnswer): readonly ClusterReply[] {
+  take(
+    { nowMs, replies }: ClusterAnswer,
+    calls: readonly Pick<NodeCall, 'command'>[],
+  ): readonly ClusterReply[] {
     this.nowMs = nowMs;
-    return replies;
+    return readReplies(replies, calls);
   }
 }
 

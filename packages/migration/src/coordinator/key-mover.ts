@@ -15,7 +15,7 @@ import { type ClusterAccess, type Command, select } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import type { MigrationLimits } from './limits.ts';
 import type { ProgressMeter } from './progress.ts';
-import { isFailure } from './replies.ts';
+import { isFailure, textOf } from './replies.ts';
 import { errorOf, isBusyKey } from './reply-errors.ts';
 import type { ClusterReply, ClusterTask } from './task.ts';
 
@@ -136,9 +136,10 @@ export class KeyMover {
     const [, target] = yield* this.#cluster.commandIn(to, database, [['ASKING'], ['DUMP', key]]);
     // One of the copies may have expired.
     if (source === null || target === null) return;
-    if (isSamePayload(source as Uint8Array, target as Uint8Array)) return;
+    if (!ArrayBuffer.isView(source) || !ArrayBuffer.isView(target)) throw needsBytes('DUMP');
+    if (isSamePayload(source, target)) return;
     const place = database === 0 ? '' : ` in database ${database}`;
-    const name = JSON.stringify(new TextDecoder().decode(key)) + place;
+    const name = JSON.stringify(textOf(key)) + place;
     const [here, there] = [from, to].map((id) => this.#cluster.nameOf(id));
     throw new MigrationError(
       'KEY_CONFLICT',
@@ -157,6 +158,8 @@ export class KeyMover {
       this.#timeoutMs = Math.max(this.#timeoutMs, neededMs);
     }
     if (error !== null) throw error;
+    // The source would list such a key for ever.
+    if (textOf(reply) === 'NOKEY' && keys.some(hasLostBytes)) throw needsBytes('GETKEYSINSLOT');
     this.#meter.keysMoved(route.slot, keys.length);
   }
 
@@ -219,6 +222,15 @@ export class KeyMover {
       ...keys,
     ];
   }
+}
+
+function hasLostBytes(key: unknown): boolean {
+  return typeof key === 'string' && key.includes('\ufffd');
+}
+
+function needsBytes(command: string): MigrationError {
+  const message = `the reply to ${command} is binary: let the client return bytes instead of text`;
+  return new MigrationError('COMMAND_REFUSED', message);
 }
 
 function isSamePayload(a: Uint8Array, b: Uint8Array): boolean {

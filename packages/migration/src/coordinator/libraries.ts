@@ -19,7 +19,9 @@ export function librariesOf(reply: ClusterReply): Libraries | null {
   if (!Array.isArray(reply)) return null;
   const libraries = new Map<string, Uint8Array>();
   for (const fields of (reply as Reply[]).map(fieldsOf)) {
-    libraries.set(textOf(fields.get('library_name')), fields.get('library_code') as Uint8Array);
+    const code = fields.get('library_code');
+    const bytes = typeof code === 'string' ? new TextEncoder().encode(code) : (code as Uint8Array);
+    libraries.set(textOf(fields.get('library_name')), bytes);
   }
   return libraries;
 }

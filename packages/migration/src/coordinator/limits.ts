@@ -1,5 +1,6 @@
 // The options of a coordinator, checked and with their defaults.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { checkAmount, PlanError } from '../plan/errors.ts';
 import type { MigrationProgress } from './progress.ts';
 import type { NodeAddress } from './task.ts';
@@ -54,6 +55,33 @@ export interface MigrationLimits {
   readonly credentials: readonly string[];
 }
 
+const word = option.matching(
+  'a string',
+  (value) => typeof value === 'string' || Number.isFinite(value) || ArrayBuffer.isView(value),
+);
+
+/** `limitsOf` checks the numbers. */
+const RULES: OptionRules<
+  Omit<CoordinatorOptions, `${string}Ms` | `keysPer${string}` | 'slotsAtOnce'>
+> = {
+  seeds: option.matching(
+    'an array of { host, port }',
+    (seeds) =>
+      Array.isArray(seeds) &&
+      seeds.every((seed) => typeof seed?.host === 'string' && 'port' in seed),
+  ),
+  credentials: option.nested({ user: word, password: word }),
+  keyByKey: option.flag,
+  replaceKeys: option.flag,
+  onProgress: option.callback,
+  onNote: option.callback,
+};
+
+/** @throws TypeError that names a wrong option */
+export function coordinatorOptionsOf(given: CoordinatorOptions): CoordinatorOptions {
+  return readOptions(RULES, given, { seeds: [] });
+}
+
 /** @throws PlanError `INVALID_NUMBER` */
 export function limitsOf(options: CoordinatorOptions): MigrationLimits {
   const { credentials } = options;
@@ -69,7 +97,7 @@ export function limitsOf(options: CoordinatorOptions): MigrationLimits {
     migrateTimeoutMs: count('migrateTimeoutMs', options.migrateTimeoutMs ?? 10_000),
     replaceKeys: options.replaceKeys ?? false,
     credentials:
-      credentials === undefined
+      credentials?.password === undefined
         ? []
         : credentials.user === undefined
           ? ['AUTH', credentials.password]

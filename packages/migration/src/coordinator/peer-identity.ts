@@ -1,6 +1,7 @@
 // An address is not a node: after a restart, another node can have it, also one of another cluster with the same password.
 
 import { type CommandArgument, ReplyError } from '@slotmesh/resp';
+import { readReply } from './caller-replies.ts';
 import { textOf } from './replies.ts';
 import { type ClusterReply, type NodeCall, NoReply } from './task.ts';
 
@@ -27,12 +28,16 @@ export class PeerIdentity {
 }
 
 function* askId(): Questions<string | NoReply | ReplyError> {
-  const id = yield ['CLUSTER', 'MYID'];
+  const id = yield* ask('CLUSTER', 'MYID');
   if (id instanceof NoReply) return id;
   if (!(id instanceof ReplyError)) return textOf(id);
   // A user with few rights may lack that command, but needs this one for every task.
-  const table = yield ['CLUSTER', 'NODES'];
+  const table = yield* ask('CLUSTER', 'NODES');
   if (table instanceof NoReply || table instanceof ReplyError) return table;
   const own = /^(\S+) \S+ (?:\S+,)?myself\b/m.exec(textOf(table));
   return own?.[1] ?? new NoReply('it does not say which node it is');
+}
+
+function* ask(...command: string[]): Questions<ClusterReply> {
+  return readReply(yield command, command);
 }

@@ -41,12 +41,13 @@ function* viewsWithKeys(cluster: ClusterAccess, slots: SlotSet): ClusterTask<Clu
 
 /** The same for all slots. The target of an atomic migration counts the keys that are arriving, but they are not strays. */
 export function* viewsWithAllKeys(cluster: ClusterAccess): ClusterTask<ClusterView[]> {
-  return yield* viewsWithKeys(cluster, SlotSet.ALL.difference(yield* slotsInFlight(cluster)));
+  const inFlight = yield* slotsInFlight(cluster, { needsAll: true });
+  return yield* viewsWithKeys(cluster, SlotSet.ALL.difference(inFlight));
 }
 
 /** As {@link viewsWithAllKeys}, with a 0 for each slot of another node that needed no count. */
 export function* viewsWithEveryCount(cluster: ClusterAccess): ClusterTask<ClusterView[]> {
-  const slots = SlotSet.ALL.difference(yield* slotsInFlight(cluster));
+  const slots = SlotSet.ALL.difference(yield* slotsInFlight(cluster, { needsAll: true }));
   return (yield* viewsWithKeys(cluster, slots)).map((view) => {
     const zeros = [...slots.difference(cluster.slotsOf(view.self))].map(
       (slot) => [slot, 0] as const,

@@ -2,7 +2,12 @@
 
 import { ClusterAccess } from './cluster-access.ts';
 import { KeyMover } from './key-mover.ts';
-import { type CoordinatorOptions, limitsOf, type MigrationLimits } from './limits.ts';
+import {
+  type CoordinatorOptions,
+  coordinatorOptionsOf,
+  limitsOf,
+  type MigrationLimits,
+} from './limits.ts';
 import { type MigrationProgress, ProgressMeter } from './progress.ts';
 import type { MigrationParts } from './retry.ts';
 
@@ -23,7 +28,8 @@ export class Run implements MigrationParts {
   #isCancelled = false;
 
   /** @throws PlanError `INVALID_NUMBER` for a wrong limit */
-  constructor(options: CoordinatorOptions) {
+  constructor(given: CoordinatorOptions) {
+    const options = coordinatorOptionsOf(given);
     this.limits = limitsOf(options);
     this.cluster = new ClusterAccess(options.seeds, this.limits.replyTimeoutMs);
     this.meter = new ProgressMeter(this.cluster, options.onProgress ?? (() => undefined));

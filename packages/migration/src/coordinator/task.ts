@@ -2,6 +2,7 @@
 // The caller carries out each request and passes the answer to `next`.
 
 import type { CommandArgument, Reply } from '@slotmesh/resp';
+import { recognizeCopies } from '@slotmesh/resp/internal';
 
 /** Where a node accepts clients. */
 export interface NodeAddress {
@@ -31,6 +32,10 @@ export type ClusterRequest =
 
 /** No reply: the node cannot be reached, or the connection has failed. The node may have executed the command. */
 export class NoReply {
+  static {
+    recognizeCopies(NoReply, 'NoReply');
+  }
+
   /** The cause, in words for operators. */
   readonly reason: string;
 
@@ -46,7 +51,10 @@ export type ClusterReply = Reply | NoReply;
 export interface ClusterAnswer {
   /** The current time, from any clock that never goes back. */
   readonly nowMs: number;
-  /** One reply for each call, in the same order. Empty after a wait. */
+  /**
+   * One reply for each call, in the same order. Empty after a wait. An error of your client counts as the node's refusal if it has
+   * the node's message. Any other error, and a reply that does not fit its command, counts as {@link NoReply}.
+   */
   readonly replies: readonly ClusterReply[];
 }
 

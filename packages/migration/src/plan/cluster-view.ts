@@ -1,6 +1,8 @@
 // What one node says about its cluster. Reads the reply to CLUSTER NODES of Redis from 3.0 on and of Valkey.
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
+import { withoutGarbledHosts } from '@slotmesh/crc16-slots/internal';
+import { textOf } from '@slotmesh/resp/internal';
 import { PlanError } from './errors.ts';
 
 /** A node in the table of another node, or in its own. */
@@ -46,7 +48,7 @@ export interface ClusterView {
  * @throws PlanError `NODES_SYNTAX` if the text is anything else
  */
 export function clusterViewOf(text: string): ClusterView {
-  return parseClusterView(text, new Map());
+  return parseClusterView(textOf(text), new Map());
 }
 
 /** The same for one of many replies. They share the sets in `slotSets`, by their text: each set takes 2 KiB, and all nodes list it. */
@@ -55,7 +57,7 @@ export function parseClusterView(text: string, slotSets: Map<string, SlotSet>): 
   const migrating = new Map<number, string>();
   const importing = new Map<number, string>();
   let self: string | null = null;
-  for (const line of text.replace(GARBLED_HOST, '$1').split(/\r?\n/)) {
+  for (const line of withoutGarbledHosts(text).split(/\r?\n/)) {
     if (line.trim() === '') continue;
     const fields = line.trim().split(' ');
     const open = fields.slice(FIXED_FIELDS).filter((field) => field.startsWith('['));
@@ -93,13 +95,6 @@ export function ownEntryOf({ self, nodes }: ClusterView): KnownNode {
 export function isReached({ flags, isDisconnected }: KnownNode): boolean {
   return !isDisconnected && !flags.some((flag) => ['fail', 'fail?', 'noaddr'].includes(flag));
 }
-
-/**
- * Valkey 9.1 takes the internal secret that Redis 8 sends on the bus for that node's IP address, and prints it with whatever
- * follows it in memory, line ends too.
- */
-const GARBLED_HOST =
-  /^([0-9a-f]{40} )[0-9a-f]{40}(?![\w-]*(?:\.[\w-]+)+:\d+@).*?(?=:\d+@\d+[ ,])/gms;
 
 /** Id, address, flags, primary, time of the PING, time of the PONG, config epoch, state of the link. */
 const FIXED_FIELDS = 8;

@@ -4,6 +4,7 @@
 // have keys or the slot does not answer, the slot is reported and not repaired.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { option } from '@slotmesh/crc16-slots/internal';
 import type { ClusterView, KnownNode } from './cluster-view.ts';
 import { PlanError } from './errors.ts';
 import {
@@ -79,6 +80,7 @@ function questionableSlots(members: readonly Member[]): SlotSet {
  * @throws PlanError `DUPLICATE_NODE`
  */
 export function planFix(views: readonly ClusterView[], options: FixOptions = {}): FixPlan {
+  option.flag(options.abandonUnreachable, 'abandonUnreachable');
   const { members, missing } = membersOf(views);
   const unreachable = options.abandonUnreachable ? [] : missing;
   const problems = new ProblemList();

@@ -1,6 +1,7 @@
 // Plans which slots move so that every primary has its share of the slots or of their load.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { option } from '@slotmesh/crc16-slots/internal';
 import { type Balance, type Distribution, measure, targetsOf } from './balance.ts';
 import { checkAmount, PlanError } from './errors.ts';
 import { searchFewSlots } from './few-slots.ts';
@@ -112,6 +113,10 @@ function distributionOf(
   options: RebalanceOptions,
 ): { distribution: Distribution; metrics: SlotLoads['metrics'] } {
   const { strategy = 'adaptive', importance = {}, minimum = {} } = options;
+  option.oneOf(['even', 'weighted', 'adaptive'])(strategy, 'strategy');
+  option.object(importance, 'importance');
+  option.object(minimum, 'minimum');
+  option.flag(options.useEmptyPrimaries, 'useEmptyPrimaries');
   const taking = primaries.filter(
     ({ slots }) => slots.count > 0 || (options.useEmptyPrimaries ?? true),
   );

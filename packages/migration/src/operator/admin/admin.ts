@@ -1,5 +1,6 @@
 // Everything that an operator does to a cluster, as tasks without a connection or a clock.
 
+import { option } from '@slotmesh/crc16-slots/internal';
 import type { CommandArgument } from '@slotmesh/resp';
 import type { CoordinatorOptions } from '../../coordinator/limits.ts';
 import { Run } from '../../coordinator/run.ts';
@@ -65,7 +66,8 @@ export class ClusterAdmin {
   /** @throws PlanError `INVALID_NUMBER` for a wrong limit */
   constructor(options: AdminOptions) {
     this.#run = new Run(options);
-    this.#onStep = options.onStep ?? (() => undefined);
+    option.callback(options.onStep, 'onStep');
+    this.#onStep = options.onStep || (() => undefined);
   }
 
   /** Reads the nodes and says what is missing. Changes nothing. @throws AdminError, MigrationError, PlanError */
@@ -102,6 +104,7 @@ export class ClusterAdmin {
       case 'move':
         return yield* move(run, command);
       case 'fix': {
+        option.flag(command.abandonUnreachable, 'abandonUnreachable');
         const recovery = yield* recoveryForFix(run, command);
         return recovery === null ? yield* fix(run, command) : of(recovery);
       }

@@ -120,7 +120,7 @@ class Backup {
     this.#restartMeter(primaries);
     const inFlight = new Set<RdbCensus>();
     const transfers = missing.map((primary) => this.#transfer(primary, inFlight));
-    const replies = cluster.take(yield { kind: 'download', downloads: transfers });
+    const replies = cluster.take(yield { kind: 'download', downloads: transfers }, transfers);
     meter.forgetCopies();
     for (const [i, reply] of replies.entries()) {
       const cause = reply instanceof NoReply ? reply.reason : isFailure(reply) && reply.message;

@@ -1,6 +1,7 @@
 // Decides what is wrong with a cluster. This file has the rules about several nodes, and `node-health.ts` those about one.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { option } from '@slotmesh/crc16-slots/internal';
 import { compareLibraries } from '../../coordinator/libraries.ts';
 import { groupSteps, planFix } from '../../plan/fix.ts';
 import { briefly, count } from '../../plan/wording.ts';
@@ -37,6 +38,9 @@ export function checkHealth(
   nodes: readonly SurveyedNode[],
   options: HealthOptions = {},
 ): Finding[] {
+  option.amount(options.replicas ?? 1, 'replicas');
+  option.flag(options.hosts, 'hosts');
+  option.flag(options.machines, 'machines');
   const live = nodes.filter(isLive);
   const findings = [
     ...nodes.filter((node) => !isLive(node)).map((node) => silentNode(node, nodes)),
