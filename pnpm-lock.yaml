@@ -337,6 +337,30 @@ importers:
         specifier: workspace:^
         version: link:../extension
 
+  packages/bus-node:
+    dependencies:
+      '@slotmesh/cluster-core':
+        specifier: workspace:^
+        version: link:../cluster-core
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/gossip':
+        specifier: workspace:^
+        version: link:../gossip
+      '@slotmesh/io':
+        specifier: workspace:^
+        version: link:../io
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
+      '@slotmesh/nodes-conf':
+        specifier: workspace:^
+        version: link:../nodes-conf
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../topology
+
   packages/certificates:
     dependencies:
       '@peculiar/asn1-schema':
@@ -536,6 +560,9 @@ importers:
 
   packages/member:
     dependencies:
+      '@slotmesh/bus-node':
+        specifier: workspace:^
+        version: link:../bus-node
       '@slotmesh/cluster-bus':
         specifier: workspace:^
         version: link:../cluster-bus
@@ -545,9 +572,6 @@ importers:
       '@slotmesh/gossip':
         specifier: workspace:^
         version: link:../gossip
-      '@slotmesh/io':
-        specifier: workspace:^
-        version: link:../io
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine

@@ -143,9 +143,21 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     { imports: [], pure: false, outside: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'] },
   ],
   [
+    'bus-node',
+    outside('crc16-slots', 'machine', 'topology', 'nodes-conf', 'gossip', 'cluster-core', 'io'),
+  ],
+  [
     'member',
     {
-      imports: ['crc16-slots', 'machine', 'cluster-bus', 'topology', 'gossip', 'slot-store', 'io'],
+      imports: [
+        'crc16-slots',
+        'machine',
+        'cluster-bus',
+        'topology',
+        'gossip',
+        'slot-store',
+        'bus-node',
+      ],
       pure: true,
       impureFolder: 'node',
     },

@@ -18,6 +18,7 @@ import { bundleExamples, findBrowser, runInBrowser } from '../testing/browser.ts
 import { needProgram } from '../testing/installed.ts';
 import { type PackageRegistry, startPackageRegistry } from '../testing/package-registry.ts';
 import { freePort, temporaryDirectory } from '../testing/ports.ts';
+import { describeReadmeJobs } from './readme-jobs.ts';
 
 const run = promisify(execFile);
 /** Our packages that depend on some from outside of this repository. */
@@ -161,6 +162,8 @@ describe('the examples of the READMEs', () => {
   it.concurrent.each(Object.keys(PROJECTS))('run in a project with %s', async (folder) => {
     await inProject(process.execPath, join(folder, 'run.mjs'), JSON.stringify(examples));
   });
+
+  describeReadmeJobs(project);
 
   /** Those of the packages that need nothing of Node.js. */
   const pure = () => examples.filter((name) => LAYERS.get(name)?.pure === true);

@@ -77,7 +77,7 @@ const LONG = [
   'apps/dashboard/test/peers.test.ts',
   'apps/slotmesh/test/{cli,dashboard}.test.ts',
   'apps/slotmesh/test/launcher/{durable,launcher,protection,proxy}.test.ts',
-  'packages/{rdb,replication,topology}/test/real-server.test.ts',
+  'packages/{bus-node,rdb,replication,topology}/test/real-server.test.ts',
   'apps/proxy/test/frameworks/frameworks.test.ts',
 ];
 

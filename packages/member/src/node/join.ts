@@ -3,15 +3,16 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
+import { listen, socketHost } from '@slotmesh/bus-node/internal';
 import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
 import { MemberError } from '../errors.ts';
+import type { MemberHost } from '../host.ts';
 import { MemberCore } from '../member-core.ts';
 import type { Handler, Incoming } from '../messaging/responder.ts';
 import { FOUNDING_WAIT_MS } from '../roster/founding.ts';
 import { infoOf, type MemberEvent, type MemberInfo } from '../view.ts';
 import { type Folder, openFolder } from './folder.ts';
 import type { Member, MemberEvents } from './member.ts';
-import { bufferOf, listen, nodeHost } from './node-host.ts';
 import { type MemberOptions, readOptions, type Settings } from './options.ts';
 
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
@@ -29,7 +30,7 @@ export async function joinCluster(options: MemberOptions): Promise<Member> {
   try {
     return new NodeMember(settings, folder);
   } catch (error) {
-    folder.lock.release();
+    folder.file.close();
     throw error;
   }
 }
@@ -46,12 +47,17 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
 
   constructor(settings: Settings, folder: Folder) {
     super();
-    const { saved, lock } = folder;
+    const { saved, file } = folder;
     const { seeds, name, expect, store, merge, onRequest, meta, standbyFor } = settings;
     // No running cluster has a port as its seed that was free a moment ago.
     const waitMs = seeds.length === 0 && settings.port === 0 ? 0 : FOUNDING_WAIT_MS;
     this.#requestTimeoutMs = settings.nodeTimeoutMs * REQUEST_TIMEOUTS;
-    const host = nodeHost(settings, folder);
+    const host: MemberHost = {
+      ...socketHost(settings),
+      isBuffer: Buffer.isBuffer,
+      bufferOf,
+      save: (bytes, done) => file.save(bytes).then(() => done(null), done),
+    };
     const listener = listen(settings, (connection) => this.#core.mesh.bus.accept(connection));
     const self = {
       ...{ id: saved.id, run: saved.run, host: settings.announceHost, port: listener.port },
@@ -68,7 +74,7 @@ class NodeMember extends EventEmitter<MemberEvents> implements Member {
         this.#isClosed = true;
         this.#waiters.disable();
         listener.close();
-        lock.release();
+        file.close();
         this.#joined.resolve(false);
         this.#closed.resolve(error);
       },
@@ -205,6 +211,10 @@ function textOrBytes(name: string, value: string | Uint8Array): string | Uint8Ar
     'BAD_ARGUMENT',
     `The ${name} must be a string or a Uint8Array, not ${typeof value}`,
   );
+}
+
+function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 function deferred<T>(): { promise: Promise<T>; resolve: (value: T) => void } {

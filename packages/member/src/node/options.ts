@@ -1,5 +1,6 @@
 // The options of a member, their defaults, and their checks. No error quotes the secret.
 
+import { parseAddress } from '@slotmesh/bus-node/internal';
 import { normalizeIp } from '@slotmesh/gossip';
 import type { SlotStore } from '@slotmesh/slot-store';
 import type { Merge } from '../data/offers.ts';
@@ -145,10 +146,7 @@ function readStandbyFor(text: unknown, own: Address): string {
 }
 
 function readAddress(name: string, text: unknown): Address {
-  const match = typeof text === 'string' ? /^(?:\[(.+)\]|([\w.-]+)):(\d+)$/.exec(text) : null;
-  if (match === null || !isWithin(Number(match[3]), 1, PORT_MAX))
-    refuse(name, `needs host:port, not ${String(text)}`);
-  return { host: match[2] ?? readIp(name, match[1]), port: Number(match[3]) };
+  return parseAddress(text) ?? refuse(name, `needs host:port, not ${String(text)}`);
 }
 
 function readIp(name: string, text: unknown): string {

@@ -1,10 +1,10 @@
-// The sockets, clocks and file of a member in a Node.js process.
+// The sockets, clocks and randomness of a cluster bus in a Node.js process.
 
 import { randomInt } from 'node:crypto';
 import { lookup } from 'node:dns';
 import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
-import { normalizeIp } from '@slotmesh/gossip';
+import { type BusHost, normalizeIp } from '@slotmesh/gossip';
 import {
   type Accept,
   type Listener,
@@ -14,11 +14,29 @@ import {
   TlsServer,
 } from '@slotmesh/io';
 import { Connection } from '@slotmesh/io/internal';
-import type { MemberHost } from '../host.ts';
-import { type Folder, saveState } from './folder.ts';
-import type { Settings } from './options.ts';
+import type { Random } from '@slotmesh/machine';
+import type { Address } from './address.ts';
 
-export function nodeHost({ secret, announceHost }: Settings, folder: Folder): MemberHost {
+interface Endpoint extends Address {
+  readonly announceHost: string;
+  /** Encrypts all links. */
+  readonly secret?: string | undefined;
+}
+
+export interface SocketHost extends BusHost<Connection> {
+  readonly time: BusHost<Connection>['time'] & {
+    /** Never goes backwards. */
+    wallMs(): number;
+    monotonicMs(): number;
+    soon(task: () => void): void;
+  };
+  readonly random: Random;
+  /** The IP addresses of a host in canonical form; none if it is unknown. */
+  resolve(host: string, done: (addresses: readonly string[]) => void): void;
+}
+
+/** The host of a `ClusterBus` and its rules. */
+export function socketHost({ secret, announceHost }: Endpoint): SocketHost {
   const security = secret === undefined ? {} : { tls: TlsClient.withSecret(secret) };
   const family = announceHost.includes(':') ? 6 : 4;
   return {
@@ -32,10 +50,7 @@ export function nodeHost({ secret, announceHost }: Settings, folder: Folder): Me
         return { cancel: () => clearTimeout(timer) };
       },
     },
-    isBuffer: Buffer.isBuffer,
-    bufferOf,
     random: { uint32: () => randomInt(2 ** 32), below: (limit) => randomInt(limit) },
-    save: (bytes, done) => saveState(folder, bytes).then(() => done(null), done),
     resolve: (host, done) =>
       lookup(host, { family, all: true }, (error, found) =>
         done(error ? [] : found.flatMap(({ address }) => normalizeIp(address) ?? [])),
@@ -43,12 +58,8 @@ export function nodeHost({ secret, announceHost }: Settings, folder: Folder): Me
   };
 }
 
-export function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-}
-
 /** Throws a `ListenError`. */
-export function listen({ host, port, secret }: Settings, accept: Accept): Listener {
+export function listen({ host, port, secret }: Endpoint, accept: Accept): Listener {
   if (secret === undefined)
     return listenForSockets({ host, port }, (socket) => Connection.accepted(socket, accept));
   const server = TlsServer.withSecrets([secret]);

@@ -1,0 +1,283 @@
+// The loop of gossip and failover in a Node.js process: step, settle, save, send, and then the program's events.
+
+import { EventEmitter } from 'node:events';
+import type { ClusterEffect, ClusterInput, LocalFacts } from '@slotmesh/cluster-core';
+import { ClusterCore } from '@slotmesh/cluster-core/internal';
+import { BUS_CODEC, ClusterBus, gossipDefaults } from '@slotmesh/gossip';
+import type { Listener } from '@slotmesh/io';
+import type { Connection } from '@slotmesh/io/internal';
+import { formatNodesConf, fromTopology } from '@slotmesh/nodes-conf';
+import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
+import { BusNodeError } from './errors.ts';
+import { type BusNodeOptions, readOptions, refuse, type Settings } from './options.ts';
+import { listen, type SocketHost, socketHost } from './socket-host.ts';
+import { standbyObstacle } from './standby.ts';
+import { StateFile } from './state-file.ts';
+import { loadTable } from './table.ts';
+import { type BusNodeEvents, changes, type NodeInfo, type View, viewOf } from './view.ts';
+
+/** A node of a Redis or Valkey cluster that has no keys and serves no clients. */
+export interface BusNode extends EventEmitter<BusNodeEvents> {
+  /** It stays the same over restarts with the same `dir`. */
+  readonly id: string;
+  /** All nodes that gossip has named so far, with this one. */
+  readonly nodes: readonly NodeInfo[];
+  /** Stops at once. The cluster lists this node as failed until it returns, or until CLUSTER FORGET. */
+  close(): void;
+}
+
+const TICK_MS = 100;
+/** A link with this much unsent output is closed and opened again. */
+const SEND_BUFFER_BYTES_MAX = 16 * 1024 * 1024;
+/** Inbound links of unknown senders. */
+const STRANGERS_MAX = 1024;
+/** A replica that is never too old for an election. It has no link to its primary, so no manual failover chooses it. */
+const NO_DATA: Required<LocalFacts> = {
+  keyCount: () => 0,
+  keyCountInSlot: () => 0,
+  replicationOffset: () => 0,
+  primaryLinkUp: () => false,
+  lastPrimaryInteractionMs: () => Number.POSITIVE_INFINITY,
+  isLoading: () => false,
+  isDurable: () => true,
+  syncsEveryWrite: () => false,
+  isMember: () => null,
+  hasDurableWrites: () => false,
+  probesClosedLinks: () => false,
+  awaitsOffsetOf: () => null,
+  yieldsTo: () => true,
+};
+
+/**
+ * Joins a cluster. Resolves before the first event, when a node of the cluster knows this one; with `standbyFor`, when it follows that primary.
+ * Rejects with a {@link BusNodeError}, or with a `code` such as `EADDRINUSE`, or `LOCKED` for a folder that is in use.
+ */
+export async function joinBus(options: BusNodeOptions): Promise<BusNode> {
+  const settings = readOptions(options);
+  const host = socketHost(settings);
+  const seedIps = await new Promise<readonly string[]>((done) =>
+    host.resolve(settings.seed.host, done),
+  );
+  if (seedIps.length === 0) refuse('seed', `has the unknown host ${settings.seed.host}`);
+  const file = new StateFile(settings.dir, 'bus-node.conf');
+  try {
+    return await new Promise((resolve, reject) => {
+      new Driver({ settings, host, seedIps, file, resolve, reject });
+    });
+  } catch (error) {
+    file.close();
+    throw error;
+  }
+}
+
+interface Parts {
+  readonly settings: Settings;
+  readonly host: SocketHost;
+  readonly seedIps: readonly string[];
+  readonly file: StateFile;
+  readonly resolve: (node: BusNode) => void;
+  readonly reject: (error: Error) => void;
+}
+
+class Driver extends EventEmitter<BusNodeEvents> implements BusNode {
+  readonly id: string;
+  readonly #parts: Parts;
+  readonly #core: ClusterCore;
+  readonly #bus: ClusterBus<Connection>;
+  readonly #listener: Listener;
+  readonly #timer: NodeJS.Timeout;
+  readonly #startedMs: number;
+  readonly #effects: ClusterEffect[] = [];
+  #stage: 'joining' | 'joined' | 'closed' = 'joining';
+  #reported: View = new Map();
+
+  constructor(parts: Parts) {
+    super();
+    const { settings, host, file } = parts;
+    const { nodeTimeoutMs } = settings;
+    this.#parts = parts;
+    const nowMs = this.#nowMs();
+    const topology = loadTable(file, settings, nowMs);
+    const announce = { ...gossipDefaults.announce, host: settings.announceHost };
+    const options = { nodeTimeoutMs, announce, allowReplicaMigration: false };
+    this.id = topology.idOf(topology.self);
+    this.#startedMs = nowMs;
+    this.#core = new ClusterCore({ topology, options, nowMs, facts: NO_DATA, random: host.random });
+    this.#checkSeed();
+    // A former standby has to see its primary again: the shard may have got a replica meanwhile.
+    this.#core.execute(nowMs, { kind: 'detach' }, this.#effects);
+    this.#save();
+    this.#bus = new ClusterBus({
+      host,
+      nowMs: () => this.#nowMs(),
+      codec: BUS_CODEC,
+      output: (connection) => ({
+        get waitingBytes() {
+          return connection.unsentBytes;
+        },
+        push: (bytes) => connection.write(bytes),
+        flush: () => {},
+        end: () => connection.end(),
+      }),
+      log: { verbose: () => {}, warning: () => {} },
+      input: (input) => this.#turn(input),
+      dropped: () => {},
+      sendBufferMax: () => SEND_BUFFER_BYTES_MAX,
+      connectTimeoutMs: () => nodeTimeoutMs,
+      isMember: (link) => this.#core.isLinkOfMember(link),
+      strangersMax: () => STRANGERS_MAX,
+    });
+    this.#listener = listen(settings, this.#bus.accept);
+    this.#timer = setInterval(() => this.#tick(), TICK_MS);
+  }
+
+  get nodes(): readonly NodeInfo[] {
+    return [...viewOf(this.#core.topology).values()];
+  }
+
+  close(): void {
+    if (this.#stage === 'closed') return;
+    this.#stage = 'closed';
+    clearInterval(this.#timer);
+    this.#listener.close();
+    this.#bus.close();
+    this.#parts.file.close();
+  }
+
+  #nowMs(): number {
+    return Math.floor(this.#parts.host.time.wallMs());
+  }
+
+  #checkSeed(): void {
+    const { topology } = this.#core;
+    const { settings, seedIps, file } = this.#parts;
+    const isKnown = [...topology.nodes()]
+      .map((node) => topology.addressOf(node))
+      .some(({ host, busPort }) => seedIps.includes(host) && busPort === settings.seed.busPort);
+    if (topology.size > 1 && !isKnown)
+      refuse('seed', `names no node of the cluster in ${file.path}`);
+  }
+
+  #tick(): void {
+    this.#turn({ kind: 'tick' });
+    if (this.#stage === 'joining') this.#join();
+    else this.#report();
+  }
+
+  #join(): void {
+    const { topology } = this.#core;
+    const { settings, seedIps, file, resolve } = this.#parts;
+    const { seed, joinTimeoutMs } = settings;
+    const nowMs = this.#nowMs();
+    // A node that was elected before its restart keeps its slots.
+    const id = topology.isVoter(topology.self) ? undefined : settings.standbyFor;
+    const awaited = id === undefined ? [...topology.nodes()] : [topology.find(id)];
+    if (awaited.some((node) => this.#isInTouch(node))) {
+      if (id !== undefined) {
+        const refusal = this.#standbyRefusal(id);
+        if (refusal !== null) return void this.#fail(refusal);
+        this.#core.follow(nowMs, awaited[0], this.#effects);
+      }
+      this.#stage = 'joined';
+      resolve(this);
+    } else if (nowMs - this.#startedMs > joinTimeoutMs) {
+      const whom = `${id === undefined ? '' : `${id} (standbyFor) in `}the cluster of ${seed.host}:${seed.port}@${seed.busPort}`;
+      const advice = `It has to reach ${settings.announceHost}:${settings.port}. If it is new, or has forgotten this node, delete ${file.path}`;
+      this.#fail(new BusNodeError('JOIN_TIMEOUT', `No contact with ${whom}. ${advice}`));
+    } else if (topology.size === 1) {
+      // Only a node that knows no other sends a MEET. Otherwise it could merge two clusters, and one would lose its slots and keys.
+      const host = seedIps[this.#parts.host.random.below(seedIps.length)];
+      this.#core.execute(nowMs, { kind: 'meet', ...seed, host }, this.#effects);
+    }
+  }
+
+  /** Whether a member has answered in this run, and has connected to this node. */
+  #isInTouch(node: NodeIndex): boolean {
+    const { topology } = this.#core;
+    if (node === NO_NODE || topology.hasStatus(node, StatusBit.handshake)) return false;
+    return topology.pongReceivedMs(node) > this.#startedMs && this.#core.hasLinkFrom(node);
+  }
+
+  #standbyRefusal(id: string | undefined): BusNodeError | null {
+    const obstacle =
+      id !== undefined && id === this.#parts.settings.standbyFor
+        ? standbyObstacle(this.#core.topology, id)
+        : 'is not the primary that standbyFor names';
+    if (obstacle === null) return null;
+    return new BusNodeError(
+      'NO_STANDBY',
+      `This node has no data, and does not stand by for ${id ?? 'a node'}, which ${obstacle}`,
+    );
+  }
+
+  /** Runs before every `settle`, which is where elections begin and are won. */
+  #guardShard(nowMs: number): void {
+    const { topology } = this.#core;
+    if (topology.isPrimary(topology.self)) return;
+    const primary = topology.primaryOf(topology.self);
+    const refusal = this.#standbyRefusal(primary === NO_NODE ? undefined : topology.idOf(primary));
+    if (refusal === null) return;
+    this.#core.execute(nowMs, { kind: 'detach' }, this.#effects);
+    this.#warn(refusal);
+  }
+
+  #turn(input: ClusterInput): void {
+    if (this.#stage === 'closed') return;
+    const nowMs = this.#nowMs();
+    this.#core.step(nowMs, input, this.#effects);
+    this.#guardShard(nowMs);
+    this.#core.settle(nowMs, this.#effects);
+    const effects = this.#effects.splice(0);
+    try {
+      if (effects.some(({ kind }) => kind === 'persist')) this.#save();
+    } catch (error) {
+      this.#fail(error as Error);
+      return;
+    }
+    for (const effect of effects) {
+      if (effect.kind === 'send') this.#bus.send(effect.link, effect.message);
+      else if (effect.kind === 'connect') this.#bus.connect(effect.link, effect.address);
+      else if (effect.kind === 'disconnect') this.#bus.disconnect(effect.link);
+      else if (effect.kind === 'notice' && effect.notice.kind === 'electionWon') this.#elected();
+    }
+  }
+
+  #save(): void {
+    this.#parts.file.saveSync(Buffer.from(formatNodesConf(fromTopology(this.#core.topology))));
+  }
+
+  #elected(): void {
+    const { topology } = this.#core;
+    const slots = topology.slotsOf(topology.self);
+    const advice = `To give them back, send CLUSTER FAILOVER TAKEOVER to ${this.#parts.settings.standbyFor} when it has returned`;
+    this.#warn(
+      new BusNodeError(
+        'KEYS_ABANDONED',
+        `This node owns the slots ${slots} without their keys. ${advice}`,
+      ),
+    );
+    this.#afterTurn(() => this.emit('elected', slots));
+  }
+
+  #report(): void {
+    const view = viewOf(this.#core.topology);
+    for (const [name, node] of changes(this.#reported, view))
+      this.#afterTurn(() => this.emit(name, node));
+    this.#reported = view;
+  }
+
+  #warn(warning: BusNodeError): void {
+    this.#afterTurn(() => this.emit('warning', warning) || process.emitWarning(warning));
+  }
+
+  /** A listener may throw, or close this node. Neither must interrupt a turn. */
+  #afterTurn(emit: () => void): void {
+    process.nextTick(() => this.#stage === 'closed' || emit());
+  }
+
+  #fail(error: Error): void {
+    if (this.#stage === 'joining') this.#parts.reject(error);
+    else process.nextTick(() => this.emit('error', error));
+    this.close();
+  }
+}
