@@ -1,11 +1,11 @@
 // The jobs with which READMEs lead, against Valkey. A job is the first block of code after the install line, and is fenced as js.
 // To add one, write a test that calls `run` or `start`. They are part of installed.test.ts, and share its installation.
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../testing/eventually.ts';
-import { forTest, testFolder } from '../testing/lifetimes.ts';
+import { forTest } from '../testing/lifetimes.ts';
 import { VALKEY_9 } from '../testing/newer-servers.ts';
 import { BUS_PORT_OFFSET, freePort } from '../testing/ports.ts';
 import { describeWithReference, startReference } from '../testing/real-redis.ts';
@@ -27,12 +27,14 @@ export function describeReadmeJobs(project: string): void {
     const readme = readFileSync(join(project, 'node_modules/@slotmesh', name, 'README.md'), 'utf8');
     const [, language, code] = /^```([jt]s)\n(.*?)^```/ms.exec(readme) ?? [];
     expect(language, `${name} leads with a job`).toBe('js');
-    const file = join(project, `job-${name}.mjs`);
+    const cwd = join(project, 'jobs', name);
+    const file = join(cwd, 'job.mjs');
+    mkdirSync(cwd, { recursive: true });
     const ownPort = (port: string) =>
       String(ports[Number(port)] ?? expect.fail(`the test has no server for port ${port}`));
     writeFileSync(file, code.replace(/\b(6379|1?7\d{3})\b/g, ownPort));
     const env = { ...process.env, FORCE_COLOR: '0' };
-    const job = new WatchedProcess([process.execPath, file, ...args], { cwd: testFolder(), env });
+    const job = new WatchedProcess([process.execPath, file, ...args], { cwd, env });
     onTestFinished(async () => void (await job.end('SIGKILL')));
     return job;
   }
@@ -117,14 +119,16 @@ export function describeReadmeJobs(project: string): void {
       await see([a, b, c], port, { primaryId: id });
       await c.kill();
       await prints(job, `won the election for [${slots}]`);
+      const stderr = expect.stringContaining('KEYS_ABANDONED');
+      expect(await job.end('SIGINT')).toMatchObject({ code: 0, stderr });
+      // The winner keeps its id and its slots over a restart.
+      await prints(start('failover', { 7000: a.port, 7101: port }, id), job.stdout.split('\n')[0]);
       await c.start();
       await see([a, b, c], port, { slots });
       await c.logged('Non blocking connect for SYNC fired');
       await c.call('CLUSTER', 'FAILOVER', 'TAKEOVER');
       await see([a, b, c], c.port, { slots });
       expect(await eventually('it serves', () => c.call('GET', 'foo'))).toBe('kept');
-      const stderr = expect.stringContaining('KEYS_ABANDONED');
-      expect(await job.end('SIGINT')).toMatchObject({ code: 0, stderr });
     });
   });
 }

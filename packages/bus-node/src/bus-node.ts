@@ -7,7 +7,7 @@ import { BUS_CODEC, ClusterBus, gossipDefaults } from '@slotmesh/gossip';
 import type { Listener } from '@slotmesh/io';
 import type { Connection } from '@slotmesh/io/internal';
 import { formatNodesConf, fromTopology } from '@slotmesh/nodes-conf';
-import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
+import { NO_LINK, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { BusNodeError } from './errors.ts';
 import { type BusNodeOptions, readOptions, refuse, type Settings } from './options.ts';
 import { listen, type SocketHost, socketHost } from './socket-host.ts';
@@ -191,11 +191,11 @@ class Driver extends EventEmitter<BusNodeEvents> implements BusNode {
     }
   }
 
-  /** Whether a member has answered in this run, and has connected to this node. */
+  /** Whether a member has connected to this node. Gossip attributes that link only after the member has answered on ours. */
   #isInTouch(node: NodeIndex): boolean {
     const { topology } = this.#core;
     if (node === NO_NODE || topology.hasStatus(node, StatusBit.handshake)) return false;
-    return topology.pongReceivedMs(node) > this.#startedMs && this.#core.hasLinkFrom(node);
+    return topology.inboundLink(node) !== NO_LINK;
   }
 
   #standbyRefusal(id: string | undefined): BusNodeError | null {

@@ -9,6 +9,6 @@ export function standbyObstacle(topology: Topology, id: string): string | null {
   if (primary === NO_NODE || !topology.isVoter(primary)) return 'is not a primary with slots';
   if (topology.replicasOf(primary).some((node) => node !== topology.self)) return 'has a replica';
   // This also reveals a replica that is down, or that gossip has not named yet.
-  if (topology.offsetOf(primary) > 0) return 'has written to a replica or an append-only file';
+  if (topology.offsetOf(primary) > 0) return 'may have writes in a replica or an append-only file';
   return null;
 }
