@@ -27,7 +27,8 @@ export function plainFields() {
 }
 
 /**
- * Rewrites the classes of a module. The member `#size` of the class `Tree` becomes `Tree$size`.
+ * Rewrites the classes of a module. The member `#size` becomes `$size`, or `Tree$size` where it must differ from that of another class:
+ * in a subclass, and in a class that recognizes its instances with `in`.
  * @param {string} code
  * @returns {string}
  */
@@ -60,7 +61,8 @@ function collectEdits(node, names, edits) {
   } else if (node.body?.type === 'ClassBody') {
     collectEdits(node.superClass, names, edits);
     const members = node.body.body;
-    const prefix = node.id?.name ?? `class${node.start}`;
+    const mustDiffer = Boolean(node.superClass) || hasBrandCheck(members);
+    const prefix = mustDiffer ? (node.id?.name ?? `class${node.start}`) : '';
     const inner = new Map(names);
     for (const { key } of members) {
       if (key?.type === 'PrivateIdentifier') inner.set(key.name, `${prefix}$${key.name}`);
@@ -74,6 +76,16 @@ function collectEdits(node, names, edits) {
     }
   } else if (Array.isArray(node)) for (const child of node) collectEdits(child, names, edits);
   else for (const key in node) collectEdits(node[key], names, edits);
+}
+
+/**
+ * Whether a part of the syntax tree contains `#name in value`.
+ * @param {any} node
+ * @returns {boolean}
+ */
+function hasBrandCheck(node) {
+  if (node === null || typeof node !== 'object') return false;
+  return node.left?.type === 'PrivateIdentifier' || Object.values(node).some(hasBrandCheck);
 }
 
 /**

@@ -3,9 +3,18 @@
 // The files are the built ones in their usual places, so they find each other as they do when installed one by one. Only what a command or an
 // entry of `slotmesh` can reach is copied: the programs are bundles, so most modules are not needed a second time. The modules of each of
 // `packages` are joined, as for CommonJS, because a small file takes a whole block. They are minified like the programs. Declarations keep their comments.
+// They are the same for both kinds of modules, so only those for CommonJS are copied: an ES module can re-export them.
 
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, posix } from 'node:path';
 import { Failure, root } from './run.mjs';
 import { packageDirectories } from './workspace.mjs';
 
@@ -67,6 +76,16 @@ export async function assemble(target) {
     if (errors.length > 0) throw new Failure(`${file}: ${errors[0].message}`);
     writeFileSync(copy, code);
   }
+  for (const entry of entriesOfMain()) {
+    const path = posix.relative(posix.dirname(entry.import.types), entry.require.default);
+    const file = join(target, entry.import.types);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, `export * from './${path}';\n`);
+  }
+}
+
+function entriesOfMain() {
+  return Object.values(readManifest(MAIN).exports).filter((entry) => typeof entry !== 'string');
 }
 
 /**
@@ -94,9 +113,9 @@ async function joinModules(directory, entries, home) {
  * @param {ReadonlyMap<string, Manifest>} packages
  */
 function* startingPoints(packages) {
-  for (const entry of Object.values(readManifest(MAIN).exports)) {
-    if (typeof entry === 'string') continue;
-    for (const file of Object.values(entry).flatMap(Object.values)) yield posix.join(MAIN, file);
+  for (const entry of entriesOfMain()) {
+    const files = [entry.import.default, entry.require.default, entry.require.types];
+    for (const file of files) yield posix.join(MAIN, file);
   }
   for (const [directory, { bin = {} }] of packages) {
     if (!directory.startsWith('apps/')) continue;

@@ -23,7 +23,7 @@ test.each([
   ],
   [
     'the operator in',
-    'class A { #x; static is(a) { return #x in a; } } const result = [A.is(new A()), A.is({ x: 1 })]',
+    'class A { #x; static is(a) { return #x in a; } } class B { #x; } const result = [new A(), new B(), { x: 1 }].map(A.is)',
   ],
   ['characters beyond ASCII', "class A { #x = 'ä😀'; y = this.#x; } const result = new A().y"],
 ])('the result stays the same: %s', (_, code) => {
@@ -44,14 +44,14 @@ test('a chunk in a function keeps its imports and exports', async () => {
 test('only fields that the constructor always assigns lose their declarations', () => {
   const body = 'this.a = 1; if (x) this.b = 1; this.c = 1; x.d = 1; this[e] = 1;';
   expect(withPlainFields(`class A { a;#a; b; c = 0; d; e; constructor(x) { ${body} } }`)).toBe(
-    `class A { A$a; b; c = 0; c = 0; d; e; constructor(x) { ${body} } }`,
+    `class A { $a; b; c = 0; c = 0; d; e; constructor(x) { ${body} } }`,
   );
 });
 
 test('a field for a point in time holds a fraction before its own value', () => {
   const rewritten = withPlainFields('class A { #dueAtMs = -1; timeoutMs = 0; }');
   expect(rewritten).toBe(
-    'class A { A$dueAtMs = 0.5; A$dueAtMs = -1; timeoutMs = 0; timeoutMs = 0; }',
+    'class A { $dueAtMs = 0.5; $dueAtMs = -1; timeoutMs = 0; timeoutMs = 0; }',
   );
 });
 
