@@ -71,12 +71,15 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../../packages/crc16-slots
-      '@slotmesh/migration':
+      '@slotmesh/operator':
         specifier: workspace:^
-        version: link:../../packages/migration
+        version: link:../../packages/operator
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../../packages/resp
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../../packages/slot-migration
     devDependencies:
       rolldown:
         specifier: 1.2.19
@@ -148,15 +151,15 @@ importers:
       '@slotmesh/keyspace':
         specifier: workspace:^
         version: link:../../packages/keyspace
-      '@slotmesh/migration':
-        specifier: workspace:^
-        version: link:../../packages/migration
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../../packages/resp
       '@slotmesh/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../../packages/slot-migration
     devDependencies:
       bullmq:
         specifier: 6.9.0
@@ -258,12 +261,12 @@ importers:
       '@slotmesh/memory-host':
         specifier: workspace:^
         version: link:../../packages/memory-host
-      '@slotmesh/migration':
-        specifier: workspace:^
-        version: link:../../packages/migration
       '@slotmesh/node':
         specifier: workspace:^
         version: link:../node
+      '@slotmesh/operator':
+        specifier: workspace:^
+        version: link:../../packages/operator
       '@slotmesh/prompt':
         specifier: workspace:^
         version: link:../../packages/prompt
@@ -282,6 +285,9 @@ importers:
       '@slotmesh/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../../packages/slot-migration
     devDependencies:
       '@playwright/test':
         specifier: 1.66.1
@@ -453,15 +459,15 @@ importers:
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics
-      '@slotmesh/migration':
-        specifier: workspace:^
-        version: link:../migration
       '@slotmesh/rdb':
         specifier: workspace:^
         version: link:../rdb
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../slot-migration
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
@@ -617,21 +623,12 @@ importers:
 
   packages/migration:
     dependencies:
-      '@slotmesh/crc16-slots':
+      '@slotmesh/operator':
         specifier: workspace:^
-        version: link:../crc16-slots
-      '@slotmesh/machine':
+        version: link:../operator
+      '@slotmesh/slot-migration':
         specifier: workspace:^
-        version: link:../machine
-      '@slotmesh/rdb':
-        specifier: workspace:^
-        version: link:../rdb
-      '@slotmesh/replication':
-        specifier: workspace:^
-        version: link:../replication
-      '@slotmesh/resp':
-        specifier: workspace:^
-        version: link:../resp
+        version: link:../slot-migration
       '@slotmesh/slot-store':
         specifier: workspace:^
         version: link:../slot-store
@@ -659,15 +656,39 @@ importers:
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics
-      '@slotmesh/migration':
+      '@slotmesh/operator':
         specifier: workspace:^
-        version: link:../migration
+        version: link:../operator
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
       '@slotmesh/router':
         specifier: workspace:^
         version: link:../router
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../slot-migration
+
+  packages/operator:
+    dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
+      '@slotmesh/rdb':
+        specifier: workspace:^
+        version: link:../rdb
+      '@slotmesh/replication':
+        specifier: workspace:^
+        version: link:../replication
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../slot-migration
 
   packages/playground:
     dependencies:
@@ -686,12 +707,12 @@ importers:
       '@slotmesh/memory-host':
         specifier: workspace:^
         version: link:../memory-host
-      '@slotmesh/migration':
-        specifier: workspace:^
-        version: link:../migration
       '@slotmesh/observer':
         specifier: workspace:^
         version: link:../observer
+      '@slotmesh/operator':
+        specifier: workspace:^
+        version: link:../operator
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
@@ -701,6 +722,9 @@ importers:
       '@slotmesh/simulator':
         specifier: workspace:^
         version: link:../simulator
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../slot-migration
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
@@ -821,18 +845,21 @@ importers:
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics
-      '@slotmesh/migration':
-        specifier: workspace:^
-        version: link:../migration
       '@slotmesh/nodes-conf':
         specifier: workspace:^
         version: link:../nodes-conf
+      '@slotmesh/operator':
+        specifier: workspace:^
+        version: link:../operator
       '@slotmesh/replication':
         specifier: workspace:^
         version: link:../replication
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../slot-migration
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
@@ -869,12 +896,12 @@ importers:
       '@slotmesh/memory-host':
         specifier: workspace:^
         version: link:../memory-host
-      '@slotmesh/migration':
-        specifier: workspace:^
-        version: link:../migration
       '@slotmesh/nodes-conf':
         specifier: workspace:^
         version: link:../nodes-conf
+      '@slotmesh/operator':
+        specifier: workspace:^
+        version: link:../operator
       '@slotmesh/replication':
         specifier: workspace:^
         version: link:../replication
@@ -884,6 +911,9 @@ importers:
       '@slotmesh/server':
         specifier: workspace:^
         version: link:../server
+      '@slotmesh/slot-migration':
+        specifier: workspace:^
+        version: link:../slot-migration
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
@@ -891,6 +921,15 @@ importers:
       rolldown:
         specifier: 1.2.19
         version: 1.2.19
+
+  packages/slot-migration:
+    dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
 
   packages/slot-store:
     dependencies:

@@ -1,5 +1,5 @@
-// The clocks and timers of the web, which every runtime has. Declared for the one folder that lets servers in memory keep pace with a
-// real clock: the DOM library would bring sockets and documents along.
+// The clocks and timers of the web, which every runtime has. Declared for the impure folders of otherwise pure
+// packages: the DOM library would bring sockets and documents along.
 
 declare var performance: { now(): number };
 declare var setTimeout: (task: () => void, delayMs: number) => unknown;

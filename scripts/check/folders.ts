@@ -21,7 +21,7 @@ function stacked(folders: readonly string[]): FolderOrder {
   return Object.fromEntries(folders.map((folder, i) => [folder, folders.slice(0, i)]));
 }
 
-/** By the directory of a package. The pages of docs/internals and the README of `gossip` say what the folders hold. */
+/** By the directory of a package. The pages of docs/internals and the READMEs of `gossip` and `operator` say what the folders hold. */
 export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderOrder>([
   [
     'packages/commands',
@@ -69,6 +69,22 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderO
     {
       ...stacked(['state', 'lease', 'messages', 'links', 'addresses', 'membership', 'slots']),
       bus: ['state', 'addresses'],
+    },
+  ],
+  [
+    'packages/slot-migration',
+    { atomic: [], transfer: [], import: [], ...stacked(['plan', 'coordinator', 'async']) },
+  ],
+  [
+    'packages/operator',
+    {
+      admin: [],
+      import: [],
+      connections: ['admin'],
+      backup: ['admin'],
+      recovery: ['admin'],
+      automation: ['admin'],
+      health: ['admin', 'automation'],
     },
   ],
   [

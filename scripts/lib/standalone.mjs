@@ -25,7 +25,7 @@ const PAGE = 'apps/dashboard/dist/page';
 const IMPORT = /\b(?:from ?|import ?\(?|require\()["'`]((?:\.\.?|@slotmesh)\/[^"'`]+)["'`]/g;
 /** An ES module of one of `packages`, and one that may be an entry. */
 const MODULE = /^packages\/[^/]+\/dist\/(?!commonjs\/).*\.js$/;
-const ENTRY = /^packages\/[^/]+\/dist\/((testing|operator|extension|internal)\/)?index\.js$/;
+const ENTRY = /^packages\/[^/]+\/dist\/((testing|extension|internal)\/)?index\.js$/;
 /** Functions and classes keep their names, for stack traces. Licences stay too. @type {import('rolldown/utils').MinifyOptions} */
 const MINIFY = {
   compress: false,

@@ -11,6 +11,7 @@ const NEED_BUILD = [
   'packages/io/test/lock-proofs.test.ts',
   'packages/member/test/bench.test.ts',
   'packages/member/test/examples.test.ts',
+  'packages/migration/test/entries.test.ts',
   'packages/playground/test/bench.test.ts',
   'packages/playground/test/browser/',
   'packages/rdb/test/example.test.ts',

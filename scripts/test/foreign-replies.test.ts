@@ -4,14 +4,14 @@ import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
+import { parseClusterNodes } from '@slotmesh/nodes-conf';
+import * as resp from '@slotmesh/resp';
 import {
   type ClusterReply,
   type ClusterTask,
   MigrationCoordinator,
   NoReply,
-} from '@slotmesh/migration';
-import { parseClusterNodes } from '@slotmesh/nodes-conf';
-import * as resp from '@slotmesh/resp';
+} from '@slotmesh/slot-migration';
 import { Redis } from 'ioredis';
 import { createClient, RESP_TYPES, VerbatimString } from 'redis';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';

@@ -9,8 +9,8 @@ import { scenarioOf, targetOf } from '../../docs/.vitepress/links.ts';
 import * as bus from '../../packages/cluster-bus/src/layout.ts';
 import * as failover from '../../packages/failover/src/limits.ts';
 import * as gossip from '../../packages/gossip/src/state/limits.ts';
-import { limitsOf } from '../../packages/migration/src/coordinator/limits.ts';
 import { DEFAULT_PROXY_SETTINGS } from '../../packages/proxy-core/src/settings/settings.ts';
+import { limitsOf } from '../../packages/slot-migration/src/coordinator/limits.ts';
 import { CLOCK_RATE_SAFETY } from '../../packages/topology/src/timing.ts';
 
 const docs = fileURLToPath(new URL('../../docs', import.meta.url));

@@ -3,7 +3,15 @@
 
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -141,6 +149,30 @@ describe('the install line of the READMEs', () => {
     ['outside the clone', root, '@slotmesh/resp'],
   ])('refuses with "%s"', async (message, where, name) => {
     await expect(addPackages(where, [name], environment())).rejects.toThrow(message);
+  });
+});
+
+describe('a package with its dependencies', () => {
+  /** Returns the project's node_modules. */
+  async function installAlone(name: string): Promise<string> {
+    const cwd = join(directory.path, `only-${name}`);
+    mkdirSync(cwd);
+    writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
+    await run('npm', ['install', `@slotmesh/${name}`], { cwd, env: environment() });
+    return join(cwd, 'node_modules');
+  }
+
+  it('slot-migration has at most 2.5 MB', async () => {
+    const modules = await installAlone('slot-migration');
+    const bytes = readdirSync(modules, { recursive: true, encoding: 'utf8' })
+      .map((path) => statSync(join(modules, path)).size)
+      .reduce((sum, size) => sum + size);
+    expect(bytes).toBeLessThanOrEqual(2_500_000);
+  });
+
+  it("commands comes without the operator's tool", async () => {
+    const names = readdirSync(join(await installAlone('commands'), '@slotmesh'));
+    expect(names.filter((name) => /migration|operator/.test(name))).toEqual(['slot-migration']);
   });
 });
 

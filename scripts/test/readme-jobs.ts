@@ -3,6 +3,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { keyForSlot } from '@slotmesh/crc16-slots';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../testing/eventually.ts';
 import { forTest } from '../testing/lifetimes.ts';
@@ -23,10 +24,17 @@ const PATIENTLY = { timeoutMs: 90_000 };
 
 /** `project`: a folder in which the packages are installed when the tests begin. */
 export function describeReadmeJobs(project: string): void {
-  function start(name: string, ports: Ports, ...args: string[]): WatchedProcess {
+  function blocksOf(name: string): string[] {
     const readme = readFileSync(join(project, 'node_modules/@slotmesh', name, 'README.md'), 'utf8');
-    const [, language, code] = /^```([jt]s)\n(.*?)^```/ms.exec(readme) ?? [];
-    expect(language, `${name} leads with a job`).toBe('js');
+    const blocks = [...readme.matchAll(/^```([jt]s)\n(.*?)^```/gms)];
+    expect(blocks[0][1], `${name} leads with a job`).toBe('js');
+    return blocks.map(([, , code]) => code);
+  }
+
+  const start = (name: string, ports: Ports, ...args: string[]) =>
+    launch(name, blocksOf(name)[0], ports, ...args);
+
+  function launch(name: string, code: string, ports: Ports, ...args: string[]): WatchedProcess {
     const cwd = join(project, 'jobs', name);
     const file = join(cwd, 'job.mjs');
     mkdirSync(cwd, { recursive: true });
@@ -70,6 +78,19 @@ export function describeReadmeJobs(project: string): void {
       expect(await run('crc16-slots', { 7000: a.port })).toBe(
         `1649 [ 'user:1000', '{user:1000}.cart' ] [ 'Ada', 'tea' ]\n${slot} [ 'user:2000' ] [ null ]\n`,
       );
+    });
+
+    it.each(['ioredis', 'redis'])('slot-migration moves slots with %s', async (client) => {
+      const [a, b] = await startCluster();
+      const key = keyForSlot(999);
+      await eventually('the key is written', () => a.call('SET', key, 'kept'));
+      const [job, other] = blocksOf('slot-migration');
+      const code = client === 'ioredis' ? job : job.replace(/import \{ Cluster .*?(?=try)/s, other);
+      expect(code).toContain(`from '${client}'`);
+      const ended = await launch(client, code, { 7000: a.port, 7001: b.port }).ended;
+      expect(ended).toMatchObject({ code: 0, stderr: '' });
+      expect(ended.stdout).toContain('0 keys left\nmoved 1000 slots with 1 keys');
+      expect(await b.call('GET', key)).toBe('kept');
     });
 
     it('cluster-bus pings a node, and does not join', async () => {

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { BackupFile, BackupFolder } from '@slotmesh/migration';
+import type { BackupFile, BackupFolder } from '@slotmesh/operator';
 
 /** A restore sends the commands of one chunk at a time. */
 const CHUNK_BYTES = 256 * 1024;

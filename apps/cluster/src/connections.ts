@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConnectionError, ServerConnection, type TlsClient } from '@slotmesh/connect';
+import type { CommandArgument } from '@slotmesh/resp';
 import {
   type ClusterAnswer,
   type ClusterReply,
@@ -11,8 +12,7 @@ import {
   type NodeCall,
   NoReply,
   PeerIdentity,
-} from '@slotmesh/migration';
-import type { CommandArgument } from '@slotmesh/resp';
+} from '@slotmesh/slot-migration';
 
 type Command = readonly CommandArgument[];
 

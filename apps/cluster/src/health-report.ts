@@ -4,9 +4,8 @@ import {
   type DurableState,
   durableStateOf,
   type Finding,
-  keyCountOf,
   type SurveyedNode,
-} from '@slotmesh/migration';
+} from '@slotmesh/operator';
 import {
   crossingsOf,
   crossingsText,
@@ -14,7 +13,8 @@ import {
   extensionVersionsOf,
   isSingleShard,
   lostWritesNotes,
-} from '@slotmesh/migration/internal';
+} from '@slotmesh/operator/internal';
+import { keyCountOf } from '@slotmesh/slot-migration';
 
 export interface PrimaryInfo {
   readonly address: string;

@@ -2,16 +2,9 @@
 
 import { createInterface } from 'node:readline/promises';
 import { withLoginAdvice } from '@slotmesh/connect';
-import {
-  type AdminCommand,
-  AdminError,
-  ClusterAdmin,
-  checkHealth,
-  MigrationError,
-  NoReply,
-  PlanError,
-} from '@slotmesh/migration';
+import { type AdminCommand, AdminError, ClusterAdmin, checkHealth } from '@slotmesh/operator';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
+import { MigrationError, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf } from './health-report.ts';

@@ -3,7 +3,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { parseEndpoint, withoutPassword } from '@slotmesh/connect';
-import type { NodeName } from '@slotmesh/migration';
+import type { NodeName } from '@slotmesh/operator';
 import { UsageError } from './errors.ts';
 
 /** `text`: an id, the beginning of one, an address, or a host alone. @throws UsageError */

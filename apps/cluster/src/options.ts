@@ -12,13 +12,9 @@ import {
   withoutPassword,
 } from '@slotmesh/connect';
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
-import type {
-  AdminCommand,
-  CoordinatorOptions,
-  HealthOptions,
-  NodeName,
-} from '@slotmesh/migration';
+import type { AdminCommand, HealthOptions, NodeName } from '@slotmesh/operator';
 import type { Login } from '@slotmesh/resp';
+import type { CoordinatorOptions } from '@slotmesh/slot-migration';
 import { BackupDirectory } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
 import { IMPORT_FLAGS, type ImportCommand, readImport } from './import/options.ts';

@@ -2,15 +2,14 @@
 
 import { printable } from '@slotmesh/connect';
 import { SlotSet } from '@slotmesh/crc16-slots';
+import type { AdminPlan, SurveyedNode } from '@slotmesh/operator';
+import { ReplyError } from '@slotmesh/resp';
 import {
-  type AdminPlan,
   type ClusterReply,
   type MigrationProgress,
   type MigrationResult,
   NoReply,
-  type SurveyedNode,
-} from '@slotmesh/migration';
-import { ReplyError } from '@slotmesh/resp';
+} from '@slotmesh/slot-migration';
 import { type HealthReport, healthLines } from './health-report.ts';
 
 type ToolPlan = Omit<AdminPlan, 'start'>;

@@ -1,15 +1,14 @@
 // Runs the tasks of a `ClusterAdmin`: commands on the shared connections, and each download on one of its own.
 
 import { ConnectionError, ServerConnection, type TlsClient } from '@slotmesh/connect';
+import type { AdminTask, Download } from '@slotmesh/operator';
 import {
-  type AdminTask,
   type ClusterAnswer,
   type ClusterReply,
   type ClusterRequest,
   type ClusterTask,
-  type Download,
   NoReply,
-} from '@slotmesh/migration';
+} from '@slotmesh/slot-migration';
 import { checkPeer, NodeConnections } from './connections.ts';
 
 export class TaskRunner {

@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/migration';
 import { ReplyError } from '@slotmesh/resp';
+import { type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/slot-migration';
 import { expect, it, onTestFinished } from 'vitest';
 import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { NodeConnections } from '../src/connections.ts';

@@ -1,5 +1,5 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { MigrationProgress } from '@slotmesh/migration';
+import type { MigrationProgress } from '@slotmesh/slot-migration';
 import { expect, it } from 'vitest';
 import { JsonOutput, type OutputStream, reporter, TextOutput } from '../src/output.ts';
 

@@ -1,4 +1,4 @@
-import type { Finding, FindingCode } from '@slotmesh/migration';
+import type { Finding, FindingCode } from '@slotmesh/operator';
 import { expect, it } from 'vitest';
 import { healthReportOf } from '../src/health-report.ts';
 

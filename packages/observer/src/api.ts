@@ -2,7 +2,7 @@
 //
 // A host calls an observer from its event loop only: never from inside a method of `ObserverHost`.
 
-import type { NodeAddress } from '@slotmesh/migration';
+import type { NodeAddress } from '@slotmesh/slot-migration';
 import type { Action, ActionResult } from './view/actions.ts';
 import type { Update } from './view/update.ts';
 

@@ -10,7 +10,7 @@
  * | `Observer.scrape` | the metrics of all nodes, for Prometheus |
  *
  * - Each node is polled on a connection of its own, so a node that hangs delays nothing else.
- * - Members, findings and actions are those of `ClusterAdmin` and `checkHealth` of `@slotmesh/migration`.
+ * - Members, findings and actions are those of `ClusterAdmin` and `checkHealth` of `@slotmesh/operator`.
  * - The observer remembers the members, so it needs its seeds only until one has answered.
  * - Without a subscriber it polls nothing. The history stays, and the nodes are read anew for the next one.
  *

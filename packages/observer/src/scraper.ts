@@ -1,9 +1,9 @@
 // The metrics of the whole cluster for Prometheus. Each scrape reads the nodes, so it needs no watch and is never stale.
 
 import { addServer, type MetricFamily, MetricsPage, parseInfo } from '@slotmesh/metrics';
-import type { ClusterTask } from '@slotmesh/migration';
-import type { SurveyedNode } from '@slotmesh/migration/operator';
+import type { SurveyedNode } from '@slotmesh/operator';
 import { textOf } from '@slotmesh/resp/internal';
+import type { ClusterTask } from '@slotmesh/slot-migration';
 import type { Access } from './nodes/access.ts';
 import { newRunner, type TaskRunner } from './nodes/access.ts';
 import { type AddressBook, Membership, SURVEY_REPLY_MS_MAX } from './nodes/membership.ts';

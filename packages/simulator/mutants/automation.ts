@@ -3,7 +3,7 @@
 import type { ActorSetting, SimulationOptions } from '../src/options.ts';
 import type { Mutant } from './mutant.ts';
 
-const RULES = 'migration/src/operator/automation';
+const RULES = 'operator/src/automation';
 const NODE = 'server/src/features/automation';
 const source = 'docs/self-managing.md';
 

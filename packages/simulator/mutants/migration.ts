@@ -26,7 +26,7 @@ export const MIGRATION: readonly Mutant[] = [
     breaks: 'The source takes writes while the target takes the slots.',
     edits: [
       {
-        file: 'migration/src/atomic/slot-export.ts',
+        file: 'slot-migration/src/atomic/slot-export.ts',
         find: 'this.#options.source.holdWrites();',
         replace: '',
       },
@@ -72,7 +72,7 @@ export const MIGRATION: readonly Mutant[] = [
     breaks: 'A target that has lost what it was sent gets only what is left, and takes the slots.',
     edits: [
       {
-        file: 'migration/src/atomic/slot-export.ts',
+        file: 'slot-migration/src/atomic/slot-export.ts',
         find: 'this.#options.source.startOver();',
         replace: '',
       },

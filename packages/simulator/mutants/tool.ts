@@ -3,7 +3,7 @@
 import type { SimulationOptions } from '../src/options.ts';
 import type { Mutant } from './mutant.ts';
 
-const OPERATOR = 'migration/src/operator';
+const OPERATOR = 'operator/src';
 const source = 'docs/cluster-tool.md, what the tool refuses';
 
 /** One shard of three nodes, and an operator who runs the tool all the time. */
@@ -36,7 +36,7 @@ export const TOOL: readonly Mutant[] = [
     breaks: 'recover and fix give all slots to a node that knows no cluster.',
     edits: [
       {
-        file: `${OPERATOR}/recovery/no-cluster.ts`,
+        file: `${OPERATOR}/admin/no-cluster.ts`,
         find: 'return refuse(',
         replace: 'return String(',
       },

@@ -38,10 +38,15 @@ export function checkNewNames(
         .exportsOf(entry)
         .map((one) => ({ ...one, path, isAllowed: allowed.has(`${entry} ${one.name}`) })),
     );
-  const roots = exports.filter((one) => one.isAllowed).map((one) => one.declaration);
+  const known = exports.filter((one) => one.isAllowed);
+  const roots = known.map((one) => one.declaration);
   const needed = neededBy(roots, declarations);
+  // A name that has moved to another package is not new, because its former entry has frozen it.
+  const isKnownElsewhere = ({ name, declaration }: (typeof exports)[number]) =>
+    known.some((one) => one.name === name && one.declaration === declaration);
   return exports
     .filter(({ isAllowed, declaration }) => !isAllowed && !needed.has(declaration))
+    .filter((one) => !isKnownElsewhere(one))
     .map(({ name, path }) => ({
       file: relative(root, path).replace(/\bdist\b(.*)\.d\.ts$/, 'src$1.ts'),
       line: 0,

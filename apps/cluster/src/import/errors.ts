@@ -2,9 +2,9 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConnectionError } from '@slotmesh/connect';
-import { type ClusterReply, MigrationError, NoReply } from '@slotmesh/migration';
-import { IMPORT_FAILED, IMPORT_POSITION } from '@slotmesh/migration/internal';
 import { ReplyError } from '@slotmesh/resp';
+import { type ClusterReply, MigrationError, NoReply } from '@slotmesh/slot-migration';
+import { IMPORT_FAILED, IMPORT_POSITION } from '@slotmesh/slot-migration/internal';
 
 /** The import cannot continue. The message says what to do. */
 export class ImportError extends Error {

@@ -4,14 +4,13 @@ import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import {
-  databasesOf,
   extensionsOf,
   type FileKey,
   fileKeys,
-  type ImportRecord,
   RdbCensus,
   requirementText,
-} from '@slotmesh/migration/internal';
+} from '@slotmesh/operator/internal';
+import { databasesOf, type ImportRecord } from '@slotmesh/slot-migration/internal';
 import { BackupDirectory, BackupDirectoryError } from '../backup-directory.ts';
 import { ImportError, refuse, retry } from './errors.ts';
 import {

@@ -2,8 +2,8 @@
 // after any disruption it reads the shards' records, and continues where they are.
 
 import { EventEmitter, once } from 'node:events';
-import type { ImportPosition, ImportRecord } from '@slotmesh/migration/internal';
 import type { Reply } from '@slotmesh/resp';
+import type { ImportPosition, ImportRecord } from '@slotmesh/slot-migration/internal';
 import { BLOCK_BYTES } from './byte-log.ts';
 import { all, Disruption, ImportError, retry } from './errors.ts';
 import { Channel, nameOf } from './servers.ts';

@@ -1,6 +1,6 @@
 // `slotmesh import`: decides from the shards' records what is left to do. docs/internals/import.md has the design.
 
-import { keyCountOf } from '@slotmesh/migration/internal';
+import { keyCountOf } from '@slotmesh/slot-migration';
 import type { ToolOutput } from '../output.ts';
 import { Disruption, ImportError, refuse, retry } from './errors.ts';
 import { planFileImport, RdbFile } from './file-import.ts';

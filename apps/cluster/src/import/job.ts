@@ -2,12 +2,12 @@
 
 import { randomUUID } from 'node:crypto';
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { keyCountOf } from '@slotmesh/slot-migration';
 import {
   formatImportRecord,
   type ImportRecord,
-  keyCountOf,
   type Libraries,
-} from '@slotmesh/migration/internal';
+} from '@slotmesh/slot-migration/internal';
 import type { ToolOutput } from '../output.ts';
 import { all, refuse, retry } from './errors.ts';
 import { readLibraries } from './libraries.ts';

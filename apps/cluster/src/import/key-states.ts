@@ -1,7 +1,7 @@
 // Reads keys with their values and expiry times on either side, and says how two of them differ.
 
 import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
-import { ValueDigest } from '@slotmesh/migration/internal';
+import { ValueDigest } from '@slotmesh/operator/internal';
 import { all, ImportError } from './errors.ts';
 import type { Channel, Command, Server } from './servers.ts';
 

@@ -5,7 +5,7 @@ import {
   LIST_LIBRARIES,
   type Libraries,
   librariesOf,
-} from '@slotmesh/migration/internal';
+} from '@slotmesh/slot-migration/internal';
 import { all, ImportError, refuse } from './errors.ts';
 import { type Channel, nameOf, type Server } from './servers.ts';
 

@@ -1,7 +1,8 @@
 // The import of a running source: it copies and follows, and for a cut-over verifies, fences the source, and lets the cluster serve.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ImportRecord, keyCountOf } from '@slotmesh/migration/internal';
+import { keyCountOf } from '@slotmesh/slot-migration';
+import type { ImportRecord } from '@slotmesh/slot-migration/internal';
 import { all, Disruption, ImportError, isPassing, retry, Stopped } from './errors.ts';
 import { Fence, READ_FENCE, showsFence } from './fence.ts';
 import { Follower } from './follower.ts';

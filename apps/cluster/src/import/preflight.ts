@@ -1,9 +1,10 @@
 // Names what will not fit or travel, before anything is copied. What would fail is refused, and the rest becomes a remark of the plan.
 
 import { SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
-import { databasesOf, extensionsOf, type Libraries } from '@slotmesh/migration/internal';
+import { extensionsOf } from '@slotmesh/operator/internal';
 import { ReplyError } from '@slotmesh/resp';
 import { fieldsOf, type Info, listOf, textOf } from '@slotmesh/resp/internal';
+import { databasesOf, type Libraries } from '@slotmesh/slot-migration/internal';
 import { refuse } from './errors.ts';
 import { READ_FENCE } from './fence.ts';
 import { type Channel, nameOf, type Server } from './servers.ts';

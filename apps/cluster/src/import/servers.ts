@@ -1,15 +1,10 @@
 // Commands for the servers on one side of an import. Each user has a `Channel` of its own, so that users can work at the same time.
 
 import { formatAddress, type TlsClient } from '@slotmesh/connect';
-import {
-  ClusterAdmin,
-  type ClusterReply,
-  type ClusterTask,
-  type NodeAddress,
-  type SurveyedNode,
-} from '@slotmesh/migration';
+import { ClusterAdmin, type SurveyedNode } from '@slotmesh/operator';
 import { type CommandArgument, loginCommands, type Reply } from '@slotmesh/resp';
 import { type Info, infoOf } from '@slotmesh/resp/internal';
+import type { ClusterReply, ClusterTask, NodeAddress } from '@slotmesh/slot-migration';
 import { NodeConnections } from '../connections.ts';
 import { errorOf } from './errors.ts';
 

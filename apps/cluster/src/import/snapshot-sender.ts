@@ -2,8 +2,8 @@
 // so it needs further pieces to work on meanwhile.
 
 import { ServerConnection } from '@slotmesh/connect';
-import type { ImportRecord } from '@slotmesh/migration/internal';
 import { loginCommands } from '@slotmesh/resp';
+import type { ImportRecord } from '@slotmesh/slot-migration/internal';
 import { checkPeer } from '../connections.ts';
 import { all, Disruption, errorOf } from './errors.ts';
 import { type Access, nameOf, REPLY_MS_MAX, type Server } from './servers.ts';

@@ -1,9 +1,10 @@
 // The connection on which the tool is a replica of one primary of the source. It reads ahead, so the source need not keep the bytes.
 
 import { ServerConnection } from '@slotmesh/connect';
-import { extensionsOf, type ImportPosition, SyncAnswer } from '@slotmesh/migration/internal';
+import { extensionsOf, SyncAnswer } from '@slotmesh/operator/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { concatBytes, type Info, infoOf } from '@slotmesh/resp/internal';
+import type { ImportPosition } from '@slotmesh/slot-migration/internal';
 import { checkPeer } from '../connections.ts';
 import { ByteLog } from './byte-log.ts';
 import { Disruption, errorOf, ImportError, refuse } from './errors.ts';

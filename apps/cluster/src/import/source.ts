@@ -1,8 +1,8 @@
 // The running source of an import: a standalone server or a cluster, as a list of primaries with their slots.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { ImportPart } from '@slotmesh/migration/internal';
 import type { Info } from '@slotmesh/resp/internal';
+import type { ImportPart } from '@slotmesh/slot-migration/internal';
 import { Disruption, ImportError } from './errors.ts';
 import { type Access, Channel, ClusterSurvey, nameOf, type Server, serverOf } from './servers.ts';
 import { ownersOfAll } from './target.ts';

@@ -1,10 +1,10 @@
 // The cluster that imports: its shards with their records, and CLUSTER IMPORT for all of them.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import type { SurveyedNode } from '@slotmesh/migration';
-import { type ImportRecord, parseImportRecord } from '@slotmesh/migration/internal';
+import type { SurveyedNode } from '@slotmesh/operator';
 import type { CommandArgument, Reply } from '@slotmesh/resp';
 import type { Info } from '@slotmesh/resp/internal';
+import { type ImportRecord, parseImportRecord } from '@slotmesh/slot-migration/internal';
 import { all, Disruption, ImportError } from './errors.ts';
 import {
   type Access,

@@ -4,8 +4,8 @@
 // name meanwhile. Named keys are compared again, in rounds that get shorter. The last round follows the fence, so writes stop only for it.
 // A difference is real if the stream has not named the key, although the cluster has caught up since.
 
-import { databasesOf } from '@slotmesh/migration/internal';
 import type { Reply } from '@slotmesh/resp';
+import { databasesOf } from '@slotmesh/slot-migration/internal';
 import { all, Disruption, ImportError } from './errors.ts';
 import type { Follower } from './follower.ts';
 import {

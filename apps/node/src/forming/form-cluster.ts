@@ -6,9 +6,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createTlsClient, ServerConnection, type TlsSettings } from '@slotmesh/connect';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { slotShare } from '@slotmesh/crc16-slots/internal';
-import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/migration';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { infoOf, textOf } from '@slotmesh/resp/internal';
+import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/slot-migration';
 
 /** Where a node listens. */
 export interface NodeEndpoint {

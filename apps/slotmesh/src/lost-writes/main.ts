@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { AofError } from '@slotmesh/aof';
 import { OptionError, printable, withLoginAdvice } from '@slotmesh/connect';
-import { MigrationError } from '@slotmesh/migration';
-import { LIST_LIBRARIES, librariesOf } from '@slotmesh/migration/internal';
+import { MigrationError } from '@slotmesh/slot-migration';
+import { LIST_LIBRARIES, librariesOf } from '@slotmesh/slot-migration/internal';
 import { UsageError } from '../errors.ts';
 import { NodeError, Nodes, type SavedFile } from './nodes.ts';
 import { type LostWritesOptions, parseOptions, USAGE } from './options.ts';

@@ -8,9 +8,10 @@ import {
   formatAddress,
   withLoginAdvice,
 } from '@slotmesh/connect';
-import { ClusterAdmin, type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/migration';
+import { ClusterAdmin } from '@slotmesh/operator';
 import { type CommandArgument, loginCommands, type Reply, ReplyError } from '@slotmesh/resp';
 import { fieldsOf, type Info, infoOf, listOf, textOf } from '@slotmesh/resp/internal';
+import { type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/slot-migration';
 
 const TIMEOUT_MS = 10_000;
 /** After a long pause of the reader, the node has to read a file from its start again. */

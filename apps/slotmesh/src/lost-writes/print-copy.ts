@@ -2,12 +2,8 @@
 // missing. A value of several commands is built under another name, and then renamed with RENAMENX.
 
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
-import {
-  type KeyCommand,
-  KeyCommands,
-  type Libraries,
-  RdbCensus,
-} from '@slotmesh/migration/internal';
+import { type KeyCommand, KeyCommands, RdbCensus } from '@slotmesh/operator/internal';
+import type { Libraries } from '@slotmesh/slot-migration/internal';
 import type { Script } from './script.ts';
 
 /** Of payloads for RESTORE. Every server since Redis 7.2 reads it. */

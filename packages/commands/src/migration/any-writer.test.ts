@@ -1,8 +1,8 @@
 // An atomic migration between two nodes, driven batch by batch, while a client writes between any two batches.
 
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
-import { SlotExport } from '@slotmesh/migration';
 import { ReplyDecoder } from '@slotmesh/resp';
+import { SlotExport } from '@slotmesh/slot-migration';
 import { describe, expect, test } from 'vitest';
 import { SOURCE_ID, serving } from '../../test/support/migrating-node.ts';
 import { ChangedKeys } from './changed-keys.ts';

@@ -3,9 +3,9 @@
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { NO_EXPIRY } from '@slotmesh/keyspace';
-import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/migration';
 import { RdbError, type RdbRange } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
+import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/slot-migration';
 import { latin1, latin1Of, printedOf } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { isPortable, type Payloads } from '../dataset/payloads.ts';

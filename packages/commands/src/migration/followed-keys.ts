@@ -12,8 +12,8 @@ import { BufferCell, type Collections, releaseTrees, shareTrees } from '@slotmes
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { copyBytes, type ExpiryTime, HeldValue, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
-import { KeyBatchWriter } from '@slotmesh/migration';
 import type { Arguments } from '@slotmesh/resp';
+import { KeyBatchWriter } from '@slotmesh/slot-migration';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { Rebuilder } from '../data/registry/rebuilder.ts';

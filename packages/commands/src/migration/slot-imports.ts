@@ -3,7 +3,7 @@
 
 import type { Slabs } from '@slotmesh/arena';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { KeyBatchError } from '@slotmesh/migration';
+import { KeyBatchError } from '@slotmesh/slot-migration';
 import { NO_NODE } from '@slotmesh/topology';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';

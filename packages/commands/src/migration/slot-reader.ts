@@ -5,7 +5,7 @@
 import { BufferCell } from '@slotmesh/collections';
 import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, ValueKind } from '@slotmesh/keyspace';
-import { KeyBatchWriter, type SlotSource } from '@slotmesh/migration';
+import { KeyBatchWriter, type SlotSource } from '@slotmesh/slot-migration';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { KeyObserver } from '../services/notifications/key-events.ts';
 import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';

@@ -1,8 +1,8 @@
 // The record of `slotmesh import` on this node. It belongs to the data: replicas, RDB files and the append-only file have it at the same
 // point as the keys that it describes. So a successor or a restarted node knows exactly where the import has to continue.
 
-import { type ImportRecord, parseImportRecord } from '@slotmesh/migration/internal';
 import type { Arguments } from '@slotmesh/resp';
+import { type ImportRecord, parseImportRecord } from '@slotmesh/slot-migration/internal';
 import { latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 

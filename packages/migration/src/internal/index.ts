@@ -1,19 +1,50 @@
-// For the other packages of slotmesh. This entry may change in any release.
+// For released packages of slotmesh. Current ones import these names from their own packages.
 
-export { requirementText } from '@slotmesh/rdb/internal';
-export type { Access } from '../connections/link.ts';
-export { TaskRunner } from '../connections/task-runner.ts';
-export { addressText } from '../coordinator/cluster-access.ts';
-export { extensionsOf } from '../coordinator/extensions.ts';
 export {
+  type Access,
+  automationOrder,
+  type Caller,
+  type Census,
+  type ClusterRecord,
+  type Contact,
+  crossingsOf,
+  crossingsText,
+  decideAsBlank,
+  type ExtensionVersion,
+  extensionsOf,
+  extensionVersionsOf,
+  type FileKey,
+  fileKeys,
+  formatRecord,
+  found,
+  type Hello,
+  type HelloReply,
+  isNewer,
+  isSingleShard,
+  newRecord,
+  parseHello,
+  parseRecord,
+  RdbCensus,
+  REPLICAS_MAX,
+  type Round,
+  recordsOf,
+  requirementText,
+  type Seed,
+  type Shape,
+  Steward,
+  type StewardOptions,
+  SyncAnswer,
+  shapeProblem,
+  sharesList,
+  TaskRunner,
+  takeCensus,
+  ValueDigest,
+} from '@slotmesh/operator/internal';
+export { keyCountOf } from '@slotmesh/slot-migration';
+export {
+  addressText,
   compareLibraries,
-  LIST_LIBRARIES,
-  type Libraries,
-  librariesOf,
-} from '../coordinator/libraries.ts';
-export { databasesOf, keyCountOf } from '../coordinator/replies.ts';
-export { type FileKey, fileKeys } from '../import/file-keys.ts';
-export {
+  databasesOf,
   formatImportRecord,
   IMPORT_EXTENSION,
   IMPORT_FAILED,
@@ -21,37 +52,8 @@ export {
   type ImportPart,
   type ImportPosition,
   type ImportRecord,
+  LIST_LIBRARIES,
+  type Libraries,
+  librariesOf,
   parseImportRecord,
-} from '../import/record.ts';
-export { ValueDigest } from '../import/value-digest.ts';
-export { crossingsOf, crossingsText } from '../operator/admin/single-shard.ts';
-export { isSingleShard } from '../operator/admin/survey.ts';
-export {
-  type Caller,
-  type Census,
-  type Contact,
-  type Hello,
-  type HelloReply,
-  parseHello,
-  type Seed,
-  sharesList,
-  takeCensus,
-} from '../operator/automation/census.ts';
-export { decideAsBlank, found, recordsOf } from '../operator/automation/founding.ts';
-export {
-  automationOrder,
-  type ClusterRecord,
-  formatRecord,
-  isNewer,
-  newRecord,
-  parseRecord,
-  REPLICAS_MAX,
-  type Shape,
-  shapeProblem,
-} from '../operator/automation/record.ts';
-export { type Round, Steward, type StewardOptions } from '../operator/automation/steward.ts';
-export { type KeyCommand, KeyCommands } from '../operator/backup/key-commands.ts';
-export { RdbCensus } from '../operator/backup/rdb-census.ts';
-export { SyncAnswer } from '../operator/backup/sync-answer.ts';
-export { type ExtensionVersion, extensionVersionsOf } from '../operator/health/extension-health.ts';
-export { lostWritesNotes } from '../operator/health/lost-writes.ts';
+} from '@slotmesh/slot-migration/internal';

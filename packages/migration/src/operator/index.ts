@@ -1,20 +1,28 @@
 /**
- * What an operator does to a whole cluster: creating, checking, resharding and backing it up. A server runs this code only with `--join`.
- *
- * `ClusterAdmin` has the commands of `slotmesh-cluster`. `plan` reads the nodes and returns the steps that are missing, and the
- * plan's `start` does them. After each step it reads the nodes again, so it needs no memory of an earlier run. `backup` also
- * yields downloads, and uses the files of a `BackupFolder`. `checkHealth` turns the result of `survey` into findings.
+ * Re-exports of `@slotmesh/operator`.
  *
  * @packageDocumentation
  */
 
-export { type AdminCommand, type AdminOptions, ClusterAdmin } from './admin/admin.ts';
-export { type DurableState, durableStateOf } from './admin/durable-state.ts';
-export { AdminError, type AdminErrorCode } from './admin/errors.ts';
-export type { NodeName } from './admin/node-names.ts';
-export type { AdminPlan } from './admin/steps.ts';
-export type { NodeReport, SurveyedNode } from './admin/survey.ts';
-export type { AdminRequest, AdminTask, Download } from './admin/task.ts';
-export type { BackupFile, BackupFolder } from './backup/manifest.ts';
-export { checkHealth, type HealthOptions } from './health/check-health.ts';
-export type { Finding, FindingCode } from './health/finding.ts';
+export {
+  type AdminCommand,
+  AdminError,
+  type AdminErrorCode,
+  type AdminOptions,
+  type AdminPlan,
+  type AdminRequest,
+  type AdminTask,
+  type BackupFile,
+  type BackupFolder,
+  ClusterAdmin,
+  checkHealth,
+  type Download,
+  type DurableState,
+  durableStateOf,
+  type Finding,
+  type FindingCode,
+  type HealthOptions,
+  type NodeName,
+  type NodeReport,
+  type SurveyedNode,
+} from '@slotmesh/operator';

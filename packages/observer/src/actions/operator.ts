@@ -2,8 +2,8 @@
 //
 // A pause is a cancellation that keeps the plan: a migration keeps no state, so the same moves can begin again.
 
-import { MigrationCoordinator, type SlotMove } from '@slotmesh/migration';
-import { type AdminOptions, type AdminTask, ClusterAdmin } from '@slotmesh/migration/operator';
+import { type AdminOptions, type AdminTask, ClusterAdmin } from '@slotmesh/operator';
+import { MigrationCoordinator, type SlotMove } from '@slotmesh/slot-migration';
 import type { Access } from '../nodes/access.ts';
 import { newRunner, type TaskRunner } from '../nodes/access.ts';
 import type { AddressBook } from '../nodes/membership.ts';

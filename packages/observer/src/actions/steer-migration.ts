@@ -1,8 +1,8 @@
 // Pauses, resumes or cancels the atomic migrations from one node, whichever tool has begun them.
 
-import type { ClusterTask } from '@slotmesh/migration';
-import type { ClusterAdmin, SurveyedNode } from '@slotmesh/migration/operator';
+import type { ClusterAdmin, SurveyedNode } from '@slotmesh/operator';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
+import type { ClusterTask } from '@slotmesh/slot-migration';
 import type { Command } from '../nodes/access.ts';
 import { failureOf } from '../nodes/replies.ts';
 import { listMigrationsOn } from '../watch/migrations.ts';

@@ -1,6 +1,6 @@
 // How the observer connects to nodes.
 
-import { TaskRunner } from '@slotmesh/migration/internal';
+import { TaskRunner } from '@slotmesh/operator/internal';
 import type { CommandArgument } from '@slotmesh/resp';
 import type { ObserverOptions } from '../api.ts';
 

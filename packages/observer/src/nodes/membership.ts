@@ -1,7 +1,7 @@
 // Finds the members of the cluster as `slotmesh check` does, and remembers them, so that the seeds may go away.
 
-import type { ClusterTask, NodeAddress } from '@slotmesh/migration';
-import { ClusterAdmin, type SurveyedNode } from '@slotmesh/migration/operator';
+import { ClusterAdmin, type SurveyedNode } from '@slotmesh/operator';
+import type { ClusterTask, NodeAddress } from '@slotmesh/slot-migration';
 import { addressText } from './replies.ts';
 
 /** A hanging node delays a scrape by this time. Prometheus waits for ten seconds by default. */

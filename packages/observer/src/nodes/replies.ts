@@ -1,8 +1,8 @@
 // Failures, numbers and addresses of nodes, as the view shows them.
 
-import { type ClusterReply, type NodeAddress, NoReply } from '@slotmesh/migration';
 import { ReplyError } from '@slotmesh/resp';
 import { textOf } from '@slotmesh/resp/internal';
+import { type ClusterReply, type NodeAddress, NoReply } from '@slotmesh/slot-migration';
 
 /** Why a command has failed. Null if it has not. */
 export function failureOf(reply: ClusterReply): string | null {

@@ -1,6 +1,6 @@
 // What an operator can ask an observer to do. Everything here can be written as JSON.
 
-import type { MigrationProgress } from '@slotmesh/migration';
+import type { MigrationProgress } from '@slotmesh/slot-migration';
 import type { SlotRange } from './slot-range.ts';
 
 /** One action runs at a time. Its course shows in `View.operation`. */

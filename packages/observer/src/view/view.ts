@@ -3,7 +3,7 @@
 // Times named `atMs` or `sinceMs` are Unix times by the observer's clock. Texts come from nodes and their clients, so a page
 // must show them as text.
 
-import type { DurableState, Finding } from '@slotmesh/migration/operator';
+import type { DurableState, Finding } from '@slotmesh/operator';
 import type { Operation, RebalanceProposal } from './actions.ts';
 import type { SlotRange } from './slot-range.ts';
 

@@ -1,7 +1,7 @@
 // Reads CLUSTER EVENTS, with which a node of slotmesh reports failures, votes and promotions at the time when they happened.
 
-import type { ClusterReply } from '@slotmesh/migration';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
+import type { ClusterReply } from '@slotmesh/slot-migration';
 import type { Command } from '../nodes/access.ts';
 import { numberOf } from '../nodes/replies.ts';
 import type { Occurrence } from './timeline.ts';

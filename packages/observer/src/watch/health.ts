@@ -1,8 +1,8 @@
 // The findings of `slotmesh check`, for replies that were not read at one moment.
 
-import { slotsToCount } from '@slotmesh/migration';
-import { lostWritesNotes } from '@slotmesh/migration/internal';
-import { checkHealth, type Finding, type FindingCode } from '@slotmesh/migration/operator';
+import { checkHealth, type Finding, type FindingCode } from '@slotmesh/operator';
+import { lostWritesNotes } from '@slotmesh/operator/internal';
+import { slotsToCount } from '@slotmesh/slot-migration';
 import type { Health } from '../view/view.ts';
 import { isLive, type Member } from './members.ts';
 

@@ -1,8 +1,8 @@
 // The nodes, shards, migrations and loads of the view, from a survey and the latest replies of its nodes.
 
-import { keyCountOf } from '@slotmesh/migration';
-import { durableStateOf, type SurveyedNode } from '@slotmesh/migration/operator';
+import { durableStateOf, type SurveyedNode } from '@slotmesh/operator';
 import type { Info } from '@slotmesh/resp/internal';
+import { keyCountOf } from '@slotmesh/slot-migration';
 import { numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type {

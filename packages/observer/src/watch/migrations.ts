@@ -1,8 +1,8 @@
 // The slots that are moving: atomic migrations as their leaders list them, and the open slots of a move key by key.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { ClusterReply, ClusterView } from '@slotmesh/migration';
 import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
+import type { ClusterReply, ClusterView } from '@slotmesh/slot-migration';
 import type { Command } from '../nodes/access.ts';
 import { numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';

@@ -1,7 +1,7 @@
 // Replies to CLUSTER NODES. A hundred nodes send ten thousand lines, of which only two hundred differ. To parse them all takes a third of a
 // second, at every failure and promotion. So each line is parsed once, and a survey is not given it twice.
 
-import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/migration';
+import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/slot-migration';
 
 /** Every node lists every other, so the work grows with the square of this number. */
 const NODES_MAX = 300;

@@ -8,14 +8,14 @@
 // | as the budget allows | slot statistics | see `slot-sweep.ts` |
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { type Reply, ReplyError } from '@slotmesh/resp';
+import { fieldsOf, type Info, infoOf, textOf } from '@slotmesh/resp/internal';
 import {
   type ClusterReply,
   type ClusterTask,
   type NodeAddress,
   NoReply,
-} from '@slotmesh/migration';
-import { type Reply, ReplyError } from '@slotmesh/resp';
-import { fieldsOf, type Info, infoOf, textOf } from '@slotmesh/resp/internal';
+} from '@slotmesh/slot-migration';
 import type { Access, Command } from '../nodes/access.ts';
 import { newRunner, type TaskRunner } from '../nodes/access.ts';
 import { failureOf, numberOf } from '../nodes/replies.ts';

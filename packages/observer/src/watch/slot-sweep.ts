@@ -4,8 +4,8 @@
 // keeps the node's clients from waiting, and pays for the time of each reply from a budget.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { ClusterReply, ClusterTask } from '@slotmesh/migration';
 import { type Info, listOf, textOf } from '@slotmesh/resp/internal';
+import type { ClusterReply, ClusterTask } from '@slotmesh/slot-migration';
 import type { ObserverHost } from '../api.ts';
 import type { Command } from '../nodes/access.ts';
 import { failureOf, numberOf } from '../nodes/replies.ts';

@@ -1,9 +1,9 @@
 // Reads the new entries of a node's slow log. Of their arguments only the keys are kept: the others may be passwords or personal data.
 
-import type { ClusterReply } from '@slotmesh/migration';
 import { CommandDecoder, encodeCommand, type Reply } from '@slotmesh/resp';
 import { listOf, textOf } from '@slotmesh/resp/internal';
 import type { SlotFinder } from '@slotmesh/router';
+import type { ClusterReply } from '@slotmesh/slot-migration';
 import { CLIENT_NAME, type Command } from '../nodes/access.ts';
 import { numberOf } from '../nodes/replies.ts';
 import type { SlowCommand } from '../view/view.ts';

@@ -1,6 +1,6 @@
 // Words events, and drops repeated ones: every node reports a failure, and a survey notices it once more.
 
-import type { SurveyedNode } from '@slotmesh/migration/operator';
+import type { SurveyedNode } from '@slotmesh/operator';
 import type { ViewStore } from '../view/store.ts';
 import type { TimelineEvent, TimelineEventKind } from '../view/view.ts';
 

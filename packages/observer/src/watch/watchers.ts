@@ -3,8 +3,8 @@
 // The survey of `slotmesh check` runs against the watchers' latest replies instead of the nodes, so it never waits. Each address that
 // it asks gets a watcher, and an address that it no longer asks loses it. So the observer finds and forgets nodes exactly as the tools do.
 
-import type { ClusterReply, NodeCall } from '@slotmesh/migration';
-import type { SurveyedNode } from '@slotmesh/migration/operator';
+import type { SurveyedNode } from '@slotmesh/operator';
+import type { ClusterReply, NodeCall } from '@slotmesh/slot-migration';
 import type { Membership } from '../nodes/membership.ts';
 import { addressText, failureOf } from '../nodes/replies.ts';
 import { type Member, opinionsOf } from './members.ts';

@@ -1,6 +1,5 @@
 // Connections of clients, opened on demand. Every command ends: with a reply, or with the reason why none came.
 
-import { type ClusterReply, type NodeAddress, NoReply } from '@slotmesh/migration';
 import {
   type CommandArgument,
   encodeCommand,
@@ -10,6 +9,7 @@ import {
   ReplyError,
 } from '@slotmesh/resp';
 import type { Connection } from '@slotmesh/server';
+import { type ClusterReply, type NodeAddress, NoReply } from '@slotmesh/slot-migration';
 import type { World } from '../world/world.ts';
 
 export type Command = readonly CommandArgument[];

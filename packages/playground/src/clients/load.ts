@@ -1,8 +1,8 @@
 // An application: a cluster client that caches the owners of slots, and increments counters at a steady rate.
 
 import { keySlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
-import type { ClusterReply, NodeAddress } from '@slotmesh/migration';
 import type { Reply } from '@slotmesh/resp';
+import type { ClusterReply, NodeAddress } from '@slotmesh/slot-migration';
 import { PROXY, type World } from '../world/world.ts';
 import { type Command, Connections, isFailure, type Redirect } from './connections.ts';
 import { rawText } from './reply-text.ts';

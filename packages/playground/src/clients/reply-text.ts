@@ -1,7 +1,7 @@
 // Replies as text: raw for expectations, and in the manner of redis-cli for people.
 
-import { type ClusterReply, NoReply } from '@slotmesh/migration';
 import { Push, type Reply, ReplyError, VerbatimText } from '@slotmesh/resp';
+import { type ClusterReply, NoReply } from '@slotmesh/slot-migration';
 
 /** The console shows this many elements of a list. */
 const ELEMENTS_SHOWN_MAX = 200;

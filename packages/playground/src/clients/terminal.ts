@@ -1,6 +1,6 @@
 // The console of a playground: the commands that people type, their replies, and everything else that is printed.
 
-import type { ClusterReply, NodeAddress } from '@slotmesh/migration';
+import type { ClusterReply, NodeAddress } from '@slotmesh/slot-migration';
 import { keepLatest, shortened } from '../bounds.ts';
 import { notPossible } from '../errors.ts';
 import { PROXY, type World } from '../world/world.ts';

@@ -1,15 +1,7 @@
-// The operator's tool in memory: runs the tasks of `@slotmesh/migration` in the background, one at a time.
+// The operator's tool in memory: runs the tasks of `@slotmesh/operator` in the background, one at a time.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { runTask } from '@slotmesh/machine/internal';
-import {
-  type ClusterAnswer,
-  type ClusterReply,
-  MigrationCoordinator,
-  MigrationError,
-  type MigrationResult,
-  PlanError,
-} from '@slotmesh/migration';
 import {
   type AdminCommand,
   AdminError,
@@ -18,7 +10,15 @@ import {
   type AdminTask,
   ClusterAdmin,
   checkHealth,
-} from '@slotmesh/migration/operator';
+} from '@slotmesh/operator';
+import {
+  type ClusterAnswer,
+  type ClusterReply,
+  MigrationCoordinator,
+  MigrationError,
+  type MigrationResult,
+  PlanError,
+} from '@slotmesh/slot-migration';
 import { notPossible } from '../errors.ts';
 import type { Node } from '../world/node.ts';
 import type { World } from '../world/world.ts';

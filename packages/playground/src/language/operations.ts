@@ -1,7 +1,7 @@
 // The actions of operators and applications.
 
-import type { ClusterReply } from '@slotmesh/migration';
-import type { AdminCommand } from '@slotmesh/migration/operator';
+import type { AdminCommand } from '@slotmesh/operator';
+import type { ClusterReply } from '@slotmesh/slot-migration';
 import { isFailure } from '../clients/connections.ts';
 import { consoleText } from '../clients/reply-text.ts';
 import { notPossible } from '../errors.ts';

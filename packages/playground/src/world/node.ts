@@ -1,8 +1,8 @@
 // A machine of a playground: a name, the server that runs on it at times, its log and its disk.
 
 import { MemoryNode, type MemoryNodeParts } from '@slotmesh/memory-host';
-import type { NodeAddress } from '@slotmesh/migration';
 import type { ClusterNode } from '@slotmesh/server';
+import type { NodeAddress } from '@slotmesh/slot-migration';
 import { keepLatest } from '../bounds.ts';
 import { notPossible } from '../errors.ts';
 import { FIXED_DIRECTIVES } from './settings.ts';

@@ -12,8 +12,8 @@ import {
   VirtualProcess,
   VirtualTime,
 } from '@slotmesh/memory-host';
-import type { NodeAddress } from '@slotmesh/migration';
 import type { Connection, ConnectionHandler } from '@slotmesh/server';
+import type { NodeAddress } from '@slotmesh/slot-migration';
 import { notPossible } from '../errors.ts';
 import { CONFIG_PATH, DATA_PATH, Node } from './node.ts';
 import { FIXED_DIRECTIVES, NODES_MAX, type WorldSettings } from './settings.ts';

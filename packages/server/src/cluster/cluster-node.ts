@@ -18,7 +18,7 @@ import type { DefinitionsPort, Session } from '@slotmesh/commands';
 import type { ClusterPort, CutOffPort, SingleShardPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Random } from '@slotmesh/machine';
-import type { SaveState } from '@slotmesh/migration';
+import type { SaveState } from '@slotmesh/slot-migration';
 import {
   type BusTypeCount,
   type EndpointType,

@@ -5,7 +5,7 @@ import type { DurablePort, ShutdownRequest } from '@slotmesh/commands';
 import type { AutomationPort, SentinelPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Durability } from '@slotmesh/durability';
-import type { SlotCommit } from '@slotmesh/migration';
+import type { SlotCommit } from '@slotmesh/slot-migration';
 import type { Service } from '../runtime/host.ts';
 
 /** What commands, elections, migrations and hosts ask durable writes. */

@@ -2,8 +2,8 @@
 
 import type { SlotExportStep, SlotMigrationFacts, SlotReader } from '@slotmesh/commands';
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import { type SaveState, SlotExport, type SlotExportCluster } from '@slotmesh/migration';
 import { ProtocolError } from '@slotmesh/resp';
+import { type SaveState, SlotExport, type SlotExportCluster } from '@slotmesh/slot-migration';
 import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { Config } from '../config/config.ts';

@@ -1,4 +1,4 @@
-// Atomic migrations of slots from this node to others. The rules are those of SlotExport (@slotmesh/migration). Here are their
+// Atomic migrations of slots from this node to others. The rules are those of SlotExport (@slotmesh/slot-migration). Here are their
 // connections and their timers.
 
 import type { SlotExportPort, SlotExportStep, SlotMigrationFacts } from '@slotmesh/commands';

@@ -1,8 +1,8 @@
 // One connection to a server that MIGRATE sends keys to.
 
 import type { KeyTransferOutcome, KeyTransferRequest } from '@slotmesh/commands';
-import { KeyTransfer, NEW_CONNECTION, type TargetState } from '@slotmesh/migration';
 import { ProtocolError } from '@slotmesh/resp';
+import { KeyTransfer, NEW_CONNECTION, type TargetState } from '@slotmesh/slot-migration';
 import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
 import { connectToMember, type ExpectedPeer } from '../security/peer-check.ts';
 

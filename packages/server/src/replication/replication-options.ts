@@ -1,8 +1,8 @@
 // The directives that replication follows, in its terms.
 
 import { announcedNames } from '@slotmesh/commands/internal';
-import { IMPORT_EXTENSION } from '@slotmesh/migration/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
+import { IMPORT_EXTENSION } from '@slotmesh/slot-migration/internal';
 import type { Config } from '../config/config.ts';
 import { replicaPort } from '../security/node-ports.ts';
 import { nodePassword } from '../security/peer-check.ts';

@@ -1,15 +1,15 @@
 // The process of the cluster tool: runs its tasks over simulated connections, as `@slotmesh/cluster` does over real ones.
 
 import { runTask } from '@slotmesh/machine/internal';
+import type { AdminRequest, AdminTask } from '@slotmesh/operator';
+import { type CommandArgument, latin1 } from '@slotmesh/resp';
 import {
   type ClusterAnswer,
   type ClusterReply,
   type NodeCall,
   NoReply,
   PeerIdentity,
-} from '@slotmesh/migration';
-import type { AdminRequest, AdminTask } from '@slotmesh/migration/operator';
-import { type CommandArgument, latin1 } from '@slotmesh/resp';
+} from '@slotmesh/slot-migration';
 import type { Line } from '../applications/line.ts';
 import { type Connect, clientMachine } from '../applications/proxy.ts';
 import { getOrAdd } from '../collections.ts';

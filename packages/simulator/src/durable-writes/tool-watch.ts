@@ -1,9 +1,9 @@
 // Judges one run of the cluster tool by what the simulator sees and the tool has to find out (N13, N14), and records what its orders separate.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type ClusterReply, NoReply } from '@slotmesh/migration';
-import type { AdminCommand } from '@slotmesh/migration/operator';
+import type { AdminCommand } from '@slotmesh/operator';
 import { ReplyError } from '@slotmesh/resp';
+import { type ClusterReply, NoReply } from '@slotmesh/slot-migration';
 import { InvariantError } from '../invariants/invariant.ts';
 import { severFromAll } from '../operators/operator.ts';
 import { isSamePlace, ownSlots } from '../tables.ts';

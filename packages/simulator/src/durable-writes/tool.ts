@@ -1,7 +1,6 @@
 // An operator who runs the real commands of the cluster tool at random moments, with any node as its address (docs/tool.md).
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { MigrationError, PlanError } from '@slotmesh/migration';
 import {
   type AdminCommand,
   AdminError,
@@ -9,7 +8,8 @@ import {
   ClusterAdmin,
   checkHealth,
   type NodeName,
-} from '@slotmesh/migration/operator';
+} from '@slotmesh/operator';
+import { MigrationError, PlanError } from '@slotmesh/slot-migration';
 import type { OperatorAction } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary, ownSlots } from '../tables.ts';

@@ -2,14 +2,9 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { VirtualProcess } from '@slotmesh/memory-host';
-import { MigrationError, PlanError } from '@slotmesh/migration';
-import { TaskRunner } from '@slotmesh/migration/internal';
-import {
-  type AdminCommand,
-  AdminError,
-  type AdminTask,
-  ClusterAdmin,
-} from '@slotmesh/migration/operator';
+import { type AdminCommand, AdminError, type AdminTask, ClusterAdmin } from '@slotmesh/operator';
+import { TaskRunner } from '@slotmesh/operator/internal';
+import { MigrationError, PlanError } from '@slotmesh/slot-migration';
 import { nameOf } from '../durable-writes/tool.ts';
 import {
   busySlot,

@@ -1,6 +1,6 @@
 // The pods of a run with `--join`, as an orchestrator has them: numbers, names, volumes, addresses that get reused, and DNS.
 
-import { type ClusterRecord, isNewer, parseRecord, type Shape } from '@slotmesh/migration/internal';
+import { type ClusterRecord, isNewer, parseRecord, type Shape } from '@slotmesh/operator/internal';
 import { getOrAdd } from '../collections.ts';
 import type { Dice } from '../random.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';

@@ -1,11 +1,11 @@
 // CLUSTER SYNCSLOTS: what the source of an atomic migration sends to the target. The source's side, and the order of the commands, are
-// in @slotmesh/migration.
+// in @slotmesh/slot-migration.
 
 import type { Command } from '@slotmesh/command-table';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { ArenaFullError } from '@slotmesh/keyspace';
-import { KeyBatchError } from '@slotmesh/migration';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { KeyBatchError } from '@slotmesh/slot-migration';
 import { NO_NODE } from '@slotmesh/topology';
 import { integerOf, isWord, latin1, printedOf } from '../../bytes/bytes.ts';
 import { NOT_AN_INTEGER, OUT_OF_MEMORY, SYNTAX_ERROR } from '../../data/errors.ts';

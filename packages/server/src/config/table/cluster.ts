@@ -2,7 +2,7 @@
 
 import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { REPLICAS_MAX } from '@slotmesh/migration/internal';
+import { REPLICAS_MAX } from '@slotmesh/operator/internal';
 import { parseJoinList } from '../join-list.ts';
 import { directive } from './directive.ts';
 import {

@@ -5,8 +5,8 @@
 import type { ClusterInput, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import type { Session, ShutdownRequest } from '@slotmesh/commands';
 import type { InfoField } from '@slotmesh/metrics';
-import { type ClusterRecord, parseHello, parseRecord } from '@slotmesh/migration/internal';
 import type { NodesConf } from '@slotmesh/nodes-conf';
+import { type ClusterRecord, parseHello, parseRecord } from '@slotmesh/operator/internal';
 import { NO_NODE } from '@slotmesh/topology';
 import type { SelfManagement } from '../../cluster/feature-ports.ts';
 import type { ClusterFeature } from '../../cluster/features.ts';

@@ -1,9 +1,8 @@
 // Visits the list of `--join`: to found or join a cluster, and later whenever this node misses some of its peers. Those may have new
 // addresses, may have lost their folders, or may have forgotten this node.
 
-import type { NodeAddress } from '@slotmesh/migration';
+import type { AdminTask } from '@slotmesh/operator';
 import {
-  addressText,
   automationOrder,
   type Census,
   type Contact,
@@ -17,8 +16,9 @@ import {
   type Seed,
   type Shape,
   takeCensus,
-} from '@slotmesh/migration/internal';
-import type { AdminTask } from '@slotmesh/migration/operator';
+} from '@slotmesh/operator/internal';
+import type { NodeAddress } from '@slotmesh/slot-migration';
+import { addressText } from '@slotmesh/slot-migration/internal';
 import { NO_LINK, NO_NODE } from '@slotmesh/topology';
 import { newId } from '../../runtime/random.ts';
 import type { Membership } from './membership.ts';

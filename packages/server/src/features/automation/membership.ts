@@ -6,7 +6,7 @@ import {
   formatRecord,
   isNewer,
   parseRecord,
-} from '@slotmesh/migration/internal';
+} from '@slotmesh/operator/internal';
 import { sumOver } from '../../runtime/database-sums.ts';
 import { StartError } from '../../runtime/start-error.ts';
 import type { AutomationParts } from './parts.ts';

@@ -1,13 +1,13 @@
 // This node's side of CLUSTER AUTOMATION HELLO: what it says about itself, who has called, and which callers it brings onto the bus.
 
 import {
-  addressText,
   type Caller,
   type Hello,
   type HelloReply,
   parseRecord,
   sharesList,
-} from '@slotmesh/migration/internal';
+} from '@slotmesh/operator/internal';
+import { addressText } from '@slotmesh/slot-migration/internal';
 import { NO_NODE } from '@slotmesh/topology';
 import type { Membership } from './membership.ts';
 import type { AutomationParts } from './parts.ts';

@@ -1,8 +1,8 @@
 // Repeats one kind of work of the automation, on connections to the client ports of other nodes.
 
-import { MigrationError, PlanError } from '@slotmesh/migration';
-import { type Access, type Round, TaskRunner } from '@slotmesh/migration/internal';
-import { AdminError, type AdminTask } from '@slotmesh/migration/operator';
+import { AdminError, type AdminTask } from '@slotmesh/operator';
+import { type Access, type Round, TaskRunner } from '@slotmesh/operator/internal';
+import { MigrationError, PlanError } from '@slotmesh/slot-migration';
 import type { Timer } from '../../runtime/host.ts';
 import { nodeCredentials } from '../../security/peer-check.ts';
 import type { AutomationParts } from './parts.ts';

@@ -1,7 +1,7 @@
 // The directives of a cluster that runs itself.
 
-import type { NodeAddress } from '@slotmesh/migration';
-import { type Shape, type StewardOptions, shapeProblem } from '@slotmesh/migration/internal';
+import { type Shape, type StewardOptions, shapeProblem } from '@slotmesh/operator/internal';
+import type { NodeAddress } from '@slotmesh/slot-migration';
 import type { Config } from '../../config/config.ts';
 import { type JoinEntry, parseJoinList } from '../../config/join-list.ts';
 import { StartError } from '../../runtime/start-error.ts';

@@ -1,7 +1,7 @@
 // Runs the steward while this node is the primary of slot 0. A cluster in its wanted shape is only surveyed when the table changes.
 
-import type { NodeAddress } from '@slotmesh/migration';
-import { automationOrder, Steward } from '@slotmesh/migration/internal';
+import { automationOrder, Steward } from '@slotmesh/operator/internal';
+import type { NodeAddress } from '@slotmesh/slot-migration';
 import type { NodeIndex } from '@slotmesh/topology';
 import type { Membership } from './membership.ts';
 import type { AutomationParts } from './parts.ts';

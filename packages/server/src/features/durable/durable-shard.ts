@@ -16,8 +16,8 @@ import {
 } from '@slotmesh/durability';
 import { unreachable } from '@slotmesh/machine';
 import type { InfoField } from '@slotmesh/metrics';
-import type { SlotCommit } from '@slotmesh/migration';
 import type { NodesConf } from '@slotmesh/nodes-conf';
+import type { SlotCommit } from '@slotmesh/slot-migration';
 import type { Duplicate } from '../../cluster/duplicate-watch.ts';
 import type { ClusterFeature } from '../../cluster/features.ts';
 import type { DataGuarantor, LoadedData } from '../../persistence/persistence.ts';

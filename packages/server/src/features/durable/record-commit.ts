@@ -2,7 +2,7 @@
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { formatParty, type Moves } from '@slotmesh/durability';
-import type { SlotCommit } from '@slotmesh/migration';
+import type { SlotCommit } from '@slotmesh/slot-migration';
 import type { RuleOwner } from './parts.ts';
 
 export class RecordCommit implements SlotCommit {

@@ -1,4 +1,4 @@
-import { IMPORT_FAILED, IMPORT_POSITION } from '@slotmesh/migration/internal';
+import { IMPORT_FAILED, IMPORT_POSITION } from '@slotmesh/slot-migration/internal';
 
 /** Ends a CLUSTER IMPORT. The message is the error reply. */
 export class ImportRefusal extends Error {}

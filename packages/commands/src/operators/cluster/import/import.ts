@@ -4,14 +4,14 @@
 // its bytes belong, and is refused anywhere else. So no command of the source runs twice, or is skipped.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import {
   formatImportRecord,
   IMPORT_EXTENSION,
   type ImportPosition,
   type ImportRecord,
   parseImportRecord,
-} from '@slotmesh/migration/internal';
-import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+} from '@slotmesh/slot-migration/internal';
 import { copyOf, integerOf, isWord, latin1Of, printedOf } from '../../../bytes/bytes.ts';
 import { CommandBuffer } from '../../../bytes/command-buffer.ts';
 import { DATABASE_FULL, OUT_OF_MEMORY, SYNTAX_ERROR } from '../../../data/errors.ts';

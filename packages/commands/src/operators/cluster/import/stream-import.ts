@@ -3,13 +3,13 @@
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange, SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
-import type { ImportPosition } from '@slotmesh/migration/internal';
 import {
   type Arguments,
   CommandDecoder,
   DEFAULT_COMMAND_LIMITS,
   ProtocolError,
 } from '@slotmesh/resp';
+import type { ImportPosition } from '@slotmesh/slot-migration/internal';
 import { ArgumentQueue } from '../../../bytes/argument-queue.ts';
 import { copyOf, integerOf, isWord, latin1 } from '../../../bytes/bytes.ts';
 import { CommandBuffer } from '../../../bytes/command-buffer.ts';

@@ -1,0 +1,30 @@
+// A node that has lost its folder, or was removed, knows no cluster. That cluster may run on without it. Giving it slots would found
+// a second one, in which every key is missing.
+
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import type { ClusterView } from '@slotmesh/slot-migration';
+import { ownEntryOf } from '@slotmesh/slot-migration/internal';
+import { refuse } from './errors.ts';
+
+/** The views of all nodes that answer show neither slots nor a second node. */
+export function knowNoCluster(views: readonly ClusterView[]): boolean {
+  return views.every((view) => isAlone(view) && ownEntryOf(view).slots.count === 0);
+}
+
+/** A node that has lost only its nodes.conf claims the slots of its keys, under config epoch 0. */
+export function haveLostTable(views: readonly ClusterView[]): boolean {
+  return views.every((view) => {
+    const { configEpoch, slots } = ownEntryOf(view);
+    return isAlone(view) && configEpoch === 0 && slots.count < SLOT_COUNT;
+  });
+}
+
+function isAlone({ self, nodes }: ClusterView): boolean {
+  return nodes.every(({ id, flags }) => id === self || flags.includes('handshake'));
+}
+
+export function refuseNoCluster(name: string): never {
+  return refuse(
+    `${name} is in no cluster, and would found a second one. Give the address of a node that still knows the cluster. For a new cluster, run 'create'`,
+  );
+}

@@ -1,0 +1,327 @@
+// Writes a backup into a running cluster of any shape, with ordinary commands.
+//
+// The position is kept in a key of the cluster, because the folder may be read-only. An attempt reads it and continues there.
+// If a primary was replaced or restarted, acknowledged commands may be lost, and the restore starts over.
+// At the end every key is looked up, because keys may have been deleted since they were written.
+
+import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { RdbError } from '@slotmesh/rdb';
+import { requirementText } from '@slotmesh/rdb/internal';
+import { latin1 } from '@slotmesh/resp';
+import { infoOf, textOf } from '@slotmesh/resp/internal';
+import {
+  type ClusterReply,
+  type ClusterTask,
+  keyCountOf,
+  MigrationError,
+} from '@slotmesh/slot-migration';
+import {
+  briefly,
+  type ClusterAccess,
+  type Command,
+  count,
+  errorOf,
+  formatOf,
+  isFailure,
+  type Run,
+  retry,
+} from '@slotmesh/slot-migration/internal';
+import { kindOf } from '../admin/agreement.ts';
+import { AdminError, refuse } from '../admin/errors.ts';
+import type { Operation, Step } from '../admin/steps.ts';
+import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
+import { expectedKeys } from './expected-keys.ts';
+import { type KeyCommand, KeyCommands } from './key-commands.ts';
+import { type BackupFolder, MANIFEST_FILE, readManifest, type ShardBackup } from './manifest.ts';
+import { RdbCensus } from './rdb-census.ts';
+
+const POSITION_KEY = 'slotmesh:restore';
+/** A large value needs time to arrive, and the node is silent meanwhile. */
+const BATCH_MS_MAX = 60_000;
+
+/** What is stored in {@link POSITION_KEY}. */
+interface Position {
+  /** Identifies the backup. */
+  readonly backup: string;
+  /** Identifies the processes that have received the keys. */
+  readonly primaries: string;
+  /** The sum of their `evicted_keys` at the beginning. */
+  readonly evicted: number;
+  /** The index of the current shard, and the number of its keys that are done. */
+  readonly shard: number;
+  readonly keys: number;
+}
+
+interface Backup {
+  readonly folder: BackupFolder;
+  readonly id: string;
+  readonly shards: readonly ShardBackup[];
+  readonly censuses: readonly RdbCensus[];
+}
+
+/** Reads all files first, so that a damaged one changes nothing. @throws AdminError */
+export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation> {
+  const { cluster, limits } = run;
+  const backup = verify(folder);
+  const nodes = (yield* surveyWhole(cluster)).filter(isLive);
+  const primaries = ownersOf(nodes);
+  const isResumed = (yield* readPosition(cluster, primaries))?.backup === backup.id;
+  const present = primaries.reduce((sum, { report }) => sum + keyCountOf(report.info), 0);
+  if (present > 0 && !isResumed && !limits.replaceKeys) {
+    refuse(
+      `the cluster has ${count(present, 'key')}. Empty it first, or use --replace-keys, which overwrites those that the backup has`,
+    );
+  }
+  requireExtensions(nodes, backup);
+  yield* requireCapable(cluster, primaries, backup);
+  const keys = backup.shards.reduce((sum, shard) => sum + shard.keys, 0);
+  const libraries = librariesOf(backup).length;
+  let isDone = false;
+  const step: Step = {
+    kind: 'work',
+    text: `Write ${count(keys, 'key')} and ${count(libraries, 'function library', 'function libraries')} from ${folder.path} to ${count(primaries.length, 'primary', 'primaries')}`,
+    *run() {
+      isDone = yield* retry(run, () => attempt(run, backup));
+    },
+  };
+  return {
+    stages: [[step]],
+    // biome-ignore lint/correctness/useYield: the step itself reads the cluster
+    *replan() {
+      return isDone ? [] : [[step]];
+    },
+    remarks: isResumed ? ['This continues an interrupted restore.'] : [],
+    whenDone: 'the backup is restored',
+  };
+}
+
+function verify(folder: BackupFolder): Backup {
+  const bad = (problem: string) => new AdminError('BAD_BACKUP', `${folder.path} ${problem}`);
+  const manifest = readManifest(folder);
+  if (manifest === null) throw bad(`has no ${MANIFEST_FILE}: give a directory that 'backup' wrote`);
+  if (!manifest.isComplete) throw bad("has an interrupted backup. Run 'backup' again to finish it");
+  const { shards } = manifest;
+  const slots = shards.reduce((all, shard) => all.union(shard.slots), SlotSet.EMPTY);
+  const sum = shards.reduce((all, shard) => all + shard.slots.count, 0);
+  if (slots.count !== SLOT_COUNT || sum !== SLOT_COUNT) throw bad('does not have each slot once');
+  const censuses = shards.map(({ file, slots: own, keys }) => {
+    if (!folder.list().includes(file)) throw bad(`lacks the file ${file}`);
+    const census = new RdbCensus(own);
+    try {
+      for (const chunk of folder.read(file)) census.push(chunk);
+      census.end();
+    } catch (error) {
+      throw error instanceof RdbError ? bad(`has an unreadable ${file}: ${error.message}`) : error;
+    }
+    if (census.keys !== keys) throw bad(`has ${census.keys} keys in ${file}, and not ${keys}`);
+    return census;
+  });
+  const id = shards.map(({ node, takenAtMs }) => `${node}@${takenAtMs}`).join();
+  return { folder, id, shards, censuses };
+}
+
+/** Each library once, in the version of the last shard that has it. */
+function librariesOf({ censuses }: Backup): Uint8Array[] {
+  const codes = censuses.flatMap(({ libraries }) => libraries);
+  const nameOf = (code: Uint8Array) => /name=(\S+)/i.exec(latin1(code))?.[1];
+  return [...new Map(codes.map((code) => [nameOf(code), code])).values()];
+}
+
+/** @throws AdminError if a node lacks the extension of a value. Replicas count too, because they would stall. */
+function requireExtensions(nodes: readonly LiveNode[], { censuses }: Backup): void {
+  for (const name of censuses.flatMap(({ extensions }) => [...extensions])) {
+    const lacking = nodes.find(({ report }) => !report.extensions?.includes(name));
+    if (lacking !== undefined)
+      refuse(`the backup has values of ${requirementText(name)}, which ${lacking.name} lacks`);
+  }
+}
+
+/** @throws AdminError if a primary could not take a part of the backup */
+function* requireCapable(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+  { censuses }: Backup,
+): ClusterTask<void> {
+  const database = Math.max(...censuses.map(({ databaseMax }) => databaseMax));
+  const hasExpiringFields = censuses.some((census) => census.hasExpiringFields);
+  for (const primary of primaries) {
+    const subject = `${primary.name} (${kindOf(primary).name})`;
+    const commands = [
+      ['COMMAND', 'INFO', 'HPEXPIREAT'],
+      ['SELECT', String(database)],
+      ['SELECT', '0'],
+    ];
+    const [known, selected] = yield* cluster.exchange([{ node: primary.id, commands }]);
+    if (hasExpiringFields && Array.isArray(known) && known[0] === null) {
+      refuse(`the backup has hashes whose fields expire, which ${subject} cannot hold`);
+    }
+    if (database > 0 && isFailure(selected)) {
+      refuse(`the backup has keys in database ${database}, which ${subject} does not have`);
+    }
+  }
+}
+
+/** Returns false if it was stopped. */
+function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
+  const { cluster, meter } = run;
+  const nodes = (yield* survey(cluster)).filter(isLive);
+  const primaries = ownersOf(nodes);
+  if (backup.censuses.some(({ databaseMax }) => databaseMax > 0)) {
+    // A failed attempt may have left a connection in another database.
+    for (const { id } of primaries) yield* cluster.command(id, [['SELECT', '0']]);
+  }
+  const write = writerOf(cluster, primaries);
+  const start = { backup: backup.id, ...stateOf(primaries), shard: 0, keys: 0 };
+  const stored = yield* readPosition(cluster, primaries);
+  const isResumed = stored?.backup === backup.id && stored.primaries === start.primaries;
+  const position = isResumed ? stored : start;
+  const save = (next: Position) => write([onPositionKey('SET', JSON.stringify(next))]);
+  yield* save(position);
+  const loads = librariesOf(backup).map((code) => ['FUNCTION', 'LOAD', 'REPLACE', code]);
+  for (const { id } of primaries) yield* cluster.command(id, loads);
+  // Version 11 adds when a consumer of a stream was last active.
+  const isOld = (node: LiveNode) => kindOf(node).product === 'Redis' && formatOf(kindOf(node)) < 11;
+  const version = nodes.some(isOld) ? 10 : 11;
+  meter.restart(backup.shards.map((shard, i) => ({ ...shard, isDone: i < position.shard })));
+  for (const [shard, { file, slots }] of backup.shards.entries()) {
+    if (shard < position.shard) continue;
+    const skip = shard === position.shard ? position.keys : 0;
+    let keysSaved = skip;
+    const source = new KeyCommands({ slots, skip, version });
+    for (const chunk of backup.folder.read(file)) {
+      for (const { commands, keysDone } of source.batches(chunk)) {
+        if (run.isStopped()) return false;
+        yield* write(commands);
+        // A large key takes many batches.
+        if (keysDone === keysSaved) continue;
+        keysSaved = keysDone;
+        yield* save({ ...position, shard, keys: keysDone });
+        meter.keysCopied(keysDone);
+      }
+    }
+    meter.forgetCopies();
+    meter.slotsMovedWithKeys(slots);
+  }
+  const missing = yield* countMissing(run, backup, primaries);
+  if (missing === null) return false;
+  const end = stateOf(ownersOf(yield* survey(cluster)).filter(isLive));
+  if (end.primaries !== position.primaries) {
+    throw new MigrationError('TOPOLOGY_CHANGED', 'a primary was replaced during the restore');
+  }
+  if (end.evicted > position.evicted) {
+    yield* save({ ...start, ...end });
+    const evicted = count(end.evicted - position.evicted, 'key');
+    refuse(`the cluster has evicted ${evicted} meanwhile. Raise maxmemory, and restore again`);
+  }
+  if (missing > 0) {
+    yield* save({ ...start, ...end });
+    const problem = `the cluster lacks ${count(missing, 'key')} that the restore has written`;
+    if (position.shard === 0 && position.keys === 0) {
+      refuse(`${problem}. Keep clients away, and restore again`);
+    }
+    run.note(`Starting over, because ${problem}.`);
+    return yield* attempt(run, backup);
+  }
+  yield* write([onPositionKey('DEL')]);
+  return true;
+}
+
+/** The number of the backup's keys that the cluster lacks although they have not expired. Null if it was stopped. */
+function* countMissing(
+  { cluster, isStopped }: Run,
+  { folder, shards }: Backup,
+  primaries: readonly LiveNode[],
+): ClusterTask<number | null> {
+  const send = writerOf(cluster, primaries);
+  const owners = ownerTable(primaries);
+  let missing = 0;
+  for (const { file, slots } of shards) {
+    for (const keys of expectedKeys(folder.read(file), slots)) {
+      if (isStopped()) return null;
+      const replies = yield* send(keys);
+      // Each owner's clock is read after the lookup, so a key that has expired meanwhile is not missed.
+      const clocks = new Map<string, number>();
+      for (const { slot, goneAtMs } of keys.filter((_, i) => replies[i] === 0)) {
+        const owner = owners[slot];
+        const nowMs = clocks.get(owner) ?? (yield* timeMsOf(cluster, owner));
+        clocks.set(owner, nowMs);
+        if (goneAtMs > nowMs) missing++;
+      }
+    }
+  }
+  return missing;
+}
+
+function* timeMsOf(cluster: ClusterAccess, node: string): ClusterTask<number> {
+  const [reply] = yield* cluster.command(node, [['INFO', 'server']]);
+  return Number(infoOf(reply).get('server_time_usec') ?? 0) / 1000;
+}
+
+function stateOf(primaries: readonly LiveNode[]): Pick<Position, 'primaries' | 'evicted'> {
+  const infos = primaries.map(({ report }) => report.info);
+  return {
+    primaries: String(infos.map((info) => info.get('run_id')).sort()),
+    evicted: infos.reduce((sum, info) => sum + Number(info.get('evicted_keys') ?? 0), 0),
+  };
+}
+
+function onPositionKey(name: string, ...args: string[]): KeyCommand {
+  return { slot: keySlot(POSITION_KEY), database: 0, command: [name, POSITION_KEY, ...args] };
+}
+
+function* readPosition(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+): ClusterTask<Position | null> {
+  const { slot, command } = onPositionKey('GET');
+  const [reply] = yield* cluster.command(ownerTable(primaries)[slot], [command]);
+  try {
+    return JSON.parse(textOf(reply));
+  } catch {
+    return null;
+  }
+}
+
+/** The id of the owner of each slot. @throws MigrationError if one has none */
+function ownerTable(primaries: readonly LiveNode[]): string[] {
+  const owners = new Array<string>(SLOT_COUNT);
+  let missing = SlotSet.ALL;
+  for (const { id, slots } of primaries) {
+    for (const slot of slots) owners[slot] = id;
+    missing = missing.difference(slots);
+  }
+  if (missing.count === 0) return owners;
+  const message = `the primary of slots ${briefly(missing)} does not answer. Start it again`;
+  throw new MigrationError('NODE_UNREACHABLE', message);
+}
+
+/** Returns a function that sends each command to the owner of its slot, and returns their replies. A redirection is an error that passes. */
+function writerOf(cluster: ClusterAccess, primaries: readonly LiveNode[]) {
+  const owners = ownerTable(primaries);
+  return function* write(batch: readonly KeyCommand[]): ClusterTask<ClusterReply[]> {
+    const orders = new Map<string, { node: string; commands: Command[]; database: number }>();
+    const select = (order: { commands: Command[]; database: number }, database: number): void => {
+      if (order.database !== database) order.commands.push(['SELECT', String(database)]);
+      order.database = database;
+    };
+    for (const { slot, database, command } of batch) {
+      const node = owners[slot];
+      const order = orders.get(node) ?? { node, commands: [], database: 0 };
+      orders.set(node, order);
+      select(order, database);
+      order.commands.push(command);
+    }
+    for (const order of orders.values()) select(order, 0);
+    const replies = yield* cluster.exchange([...orders.values()], BATCH_MS_MAX);
+    const byCommand = new Map<Command, ClusterReply>();
+    let i = 0;
+    for (const { node, commands } of orders.values()) {
+      for (const command of commands) {
+        const reply = replies[i++];
+        if (isFailure(reply)) throw errorOf(reply, cluster.nameOf(node), command.slice(0, 1));
+        byCommand.set(command, reply);
+      }
+    }
+    return batch.map(({ command }) => byCommand.get(command) ?? null);
+  };
+}

@@ -1,0 +1,39 @@
+// For the other packages of slotmesh. This entry may change in any release.
+
+export { requirementText } from '@slotmesh/rdb/internal';
+export {
+  automationOrder,
+  type ClusterRecord,
+  formatRecord,
+  isNewer,
+  newRecord,
+  parseRecord,
+  REPLICAS_MAX,
+  type Shape,
+  shapeProblem,
+} from '../admin/cluster-record.ts';
+export { extensionsOf } from '../admin/extensions.ts';
+export { crossingsOf, crossingsText } from '../admin/single-shard.ts';
+export { isSingleShard } from '../admin/survey.ts';
+export {
+  type Caller,
+  type Census,
+  type Contact,
+  type Hello,
+  type HelloReply,
+  parseHello,
+  type Seed,
+  sharesList,
+  takeCensus,
+} from '../automation/census.ts';
+export { decideAsBlank, found, recordsOf } from '../automation/founding.ts';
+export { type Round, Steward, type StewardOptions } from '../automation/steward.ts';
+export { type KeyCommand, KeyCommands } from '../backup/key-commands.ts';
+export { RdbCensus } from '../backup/rdb-census.ts';
+export { SyncAnswer } from '../backup/sync-answer.ts';
+export type { Access } from '../connections/link.ts';
+export { TaskRunner } from '../connections/task-runner.ts';
+export { type ExtensionVersion, extensionVersionsOf } from '../health/extension-health.ts';
+export { lostWritesNotes } from '../health/lost-writes.ts';
+export { type FileKey, fileKeys } from '../import/file-keys.ts';
+export { ValueDigest } from '../import/value-digest.ts';
