@@ -2,7 +2,6 @@
 // compared with strings, and bytes with bytes. redis-parser has no RESP3, so those rows leave it out.
 
 import assert from 'node:assert/strict';
-import { isAscii } from 'node:buffer';
 import { createRequire } from 'node:module';
 import { Decoder, RESP_TYPES } from '@redis/client/dist/lib/RESP/decoder.js';
 import {
@@ -67,6 +66,7 @@ const KINDS: readonly Kind[] = [
   { name: 'bulk of 64', reply: bulk(64) },
   { name: 'bulk of 4 KiB', reply: bulk(4096) },
   { name: 'bulk of 64 KiB', reply: bulk(65536) },
+  { name: 'bulk of 20, not ASCII', reply: notAscii(2) },
   { name: 'bulk of 4 KiB, not ASCII', reply: notAscii(410) },
   { name: 'bulk of 64 KiB, not ASCII', reply: notAscii(6554) },
   { name: 'array of 10 bulks', reply: array(times(10, bulk(5))) },
@@ -76,6 +76,9 @@ const KINDS: readonly Kind[] = [
   { name: 'array of 100 integers', reply: array(times(100, ':42\r\n')) },
   { name: 'CLUSTER SLOTS', reply: slots },
   { name: 'status OK, alone', reply: '+OK\r\n', single: true },
+  { name: 'integer 1, alone', reply: ':1\r\n', single: true },
+  { name: 'null, alone', reply: '$-1\r\n', single: true },
+  { name: 'bulk of 20, not ASCII, alone', reply: notAscii(2), single: true },
   { name: 'bulk of 5, alone', reply: bulk(5), single: true },
   { name: 'bulk of 64, alone', reply: bulk(64), single: true },
   { name: 'double', reply: ',3.25\r\n', resp3: true },
@@ -91,20 +94,8 @@ interface Subject {
   last: unknown;
 }
 
-// The decoder that the README recommends for Node.js. It checks first whether a long text is ASCII, which needs no
-// decoding. The other libraries use the decoder of Buffer.
-const { utf8Slice, latin1Slice } = Buffer.prototype as unknown as Record<
-  'utf8Slice' | 'latin1Slice',
-  (this: Uint8Array, start: number, end: number) => string
->;
-const LONG_TEXT_BYTES = 1024;
-const decodeText = (bytes: Uint8Array, start: number, end: number) =>
-  end - start >= LONG_TEXT_BYTES && isAscii(bytes.subarray(start, end))
-    ? latin1Slice.call(bytes, start, end)
-    : utf8Slice.call(bytes, start, end);
-
 function ours(strings: boolean): Subject {
-  const decoder = new ReplyDecoder({ strings, decodeText });
+  const decoder = new ReplyDecoder({ strings });
   const subject: Subject = {
     name: 'ours',
     last: undefined,

@@ -19,7 +19,7 @@
  * write it. `useLatin1Codec` has the host convert longer texts, if it is faster at that.
  *
  * **Strings** of 13 or more characters may share up to 1 KiB of memory with other strings of the same chunk. In Node.js this
- * decoder is faster for long strings and for strings that are alone in their chunk:
+ * decoder is faster for long ASCII strings:
  *
  * ```js
  * import { isAscii } from 'node:buffer';

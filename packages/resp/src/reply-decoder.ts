@@ -58,8 +58,7 @@ export interface ReplyDecoderOptions {
    */
   readonly strings?: boolean;
   /**
-   * Decodes UTF-8, with U+FFFD for invalid bytes. The default uses TextDecoder. In Node.js, `utf8Slice` of a Buffer is
-   * faster for single strings.
+   * Decodes UTF-8, with U+FFFD for invalid bytes. The default uses the decoder of a Buffer, and TextDecoder for other chunks.
    */
   readonly decodeText?: DecodeText;
   readonly limits?: ReplyLimits;
@@ -120,30 +119,40 @@ export class ReplyDecoder extends ReplyParts {
    */
   next(): Reply | undefined {
     const { input } = this;
-    if (this.atRest) {
-      // A fast path for the simplest replies.
-      const { bytes, at, end } = input;
-      if (at === end) {
-        input.release();
-        return undefined;
-      }
-      if (at + 2 < end) {
-        if (bytes[at] === COLON) {
-          const number = this.plainNumber(bytes, at + 1, end);
-          if (number >= 0) {
-            input.at = this.lineStop;
-            return number;
-          }
-        } else {
-          const stop = constantEnd(bytes, at, end);
-          if (stop > 0) {
-            input.at = stop;
-            return bytes[at] === HASH ? bytes[at + 1] === SMALL_T : null;
-          }
-        }
-      }
-      this.atRest = false;
+    if (!this.atRest) return this.readReply();
+    if (input.at < input.end) return this.readSimple();
+    input.release();
+    return undefined;
+  }
+
+  /** A fast path for a whole reply that is an integer, a bulk string, a null or a boolean. */
+  private readSimple(): Reply | undefined {
+    const { input } = this;
+    const { bytes, at, end } = input;
+    if (at + 2 >= end) return this.readReply();
+    const type = bytes[at];
+    const number = type === COLON || type === DOLLAR ? this.plainNumber(bytes, at + 1, end) : -1;
+    if (number < 0) {
+      const stop = constantEnd(bytes, at, end);
+      if (stop === 0) return this.readReply();
+      input.at = stop;
+      return type === HASH ? bytes[at + 1] === SMALL_T : null;
     }
+    const start = this.lineStop;
+    if (type === COLON) {
+      input.at = start;
+      return number;
+    }
+    const stop = start + number;
+    const isWhole = stop + 1 < end && bytes[stop] === CR && bytes[stop + 1] === LF;
+    if (!isWhole || number > this.limits.bulkBytesMax) return this.readReply();
+    input.at = stop + 2;
+    return this.strings ? this.text.read(bytes, start, stop, end) : this.view(start, number);
+  }
+
+  private readReply(): Reply | undefined {
+    const { input } = this;
+    this.atRest = false;
     if (this.failure !== undefined) throw this.failure;
     for (;;) {
       if (!input.carried && !this.streaming) {

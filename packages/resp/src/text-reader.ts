@@ -13,7 +13,9 @@ const WINDOW_BYTES = 1024;
 /** Longer strings are decoded alone. */
 const LONG_BYTES = 256;
 /** Up to this length, a loop decodes the characters. */
-const SHORT_BYTES = 24;
+const SHORT_BYTES = 10;
+/** After a window that was of no use, this many strings are decoded alone. */
+const STRINGS_AFTER_MISS = 1024;
 
 // A byte-order mark at the start of a value belongs to the value.
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -28,10 +30,11 @@ export type DecodeText = (bytes: Uint8Array, start: number, end: number) => stri
 export class TextReader {
   private readonly decode: DecodeText;
   private bytes: Uint8Array | undefined;
-  /** The text of `bytes[start, end)`. Empty if it has not one character per byte. */
+  /** The text of `bytes[start, end)`. */
   private window = '';
   private start = 0;
   private end = 0;
+  private aloneLeft = 0;
 
   constructor(decode: DecodeText) {
     this.decode = decode;
@@ -39,29 +42,32 @@ export class TextReader {
 
   /** The text of `bytes[start, end)`. More texts may follow up to `received`. */
   read(bytes: Uint8Array, start: number, end: number, received: number): string {
-    if (bytes === this.bytes && end <= this.end && start >= this.start) {
-      if (this.window !== '') return this.window.substring(start - this.start, end - this.start);
-      return this.alone(bytes, start, end);
-    }
-    // The first string of a chunk may be the only one.
-    if (bytes !== this.bytes) {
-      this.bytes = bytes;
-      this.start = 0;
-      this.end = 0;
-      return this.alone(bytes, start, end);
-    }
+    if (end <= this.end && start >= this.start && bytes === this.bytes)
+      return this.window.substring(start - this.start, end - this.start);
     if (end - start > LONG_BYTES || end + LONG_BYTES > received)
       return this.alone(bytes, start, end);
+    if (this.aloneLeft === 0) return this.openWindow(bytes, start, end, received);
+    this.aloneLeft--;
+    return this.alone(bytes, start, end);
+  }
+
+  private openWindow(bytes: Uint8Array, start: number, end: number, received: number): string {
+    this.bytes = bytes;
     this.start = start;
     this.end = Math.min(start + WINDOW_BYTES, received);
-    const window = this.decode(bytes, start, this.end);
+    this.window = this.decode(bytes, start, this.end);
     // UTF-8 never has fewer bytes than the string has UTF-16 units, and equally many only if each byte is one unit.
-    this.window = window.length === this.end - start ? window : '';
+    if (this.window.length !== this.end - start) {
+      this.forget();
+      this.aloneLeft = STRINGS_AFTER_MISS;
+    }
     return this.read(bytes, start, end, received);
   }
 
   /** Drops the reference to the chunk, which may change now. */
   forget(): void {
+    if (this.end === 0) return;
+    this.end = 0;
     this.bytes = undefined;
     this.window = '';
   }
@@ -70,17 +76,19 @@ export class TextReader {
     const length = end - start;
     if (length > SHORT_BYTES) return this.decode(bytes, start, end);
     const list = lists[length];
-    let all = 0;
     for (let i = 0; i < length; i++) {
       const byte = bytes[start + i];
+      if (byte > 0x7f) return this.decode(bytes, start, end);
       list[i] = byte;
-      all |= byte;
     }
-    return all < 0x80 ? String.fromCharCode.apply(null, list) : this.decode(bytes, start, end);
+    return String.fromCharCode.apply(null, list);
   }
 }
 
-/** The default decoder. Needs only web standards. */
-export function decodeText(bytes: Uint8Array, start: number, end: number): string {
+/** The default decoder. A Buffer brings a faster one than TextDecoder. */
+export function decodeText(bytes: MaybeBuffer, start: number, end: number): string {
+  if (bytes.utf8Slice !== undefined) return bytes.utf8Slice(start, end);
   return decoder.decode(bytes.subarray(start, end));
 }
+
+type MaybeBuffer = Uint8Array & { utf8Slice?(start: number, end: number): string };
