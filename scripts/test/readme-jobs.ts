@@ -93,6 +93,12 @@ export function describeReadmeJobs(project: string): void {
       expect(await b.call('GET', key)).toBe('kept');
     });
 
+    it('nodes-conf lists the nodes', async () => {
+      const [a] = await startCluster();
+      const output = await run('nodes-conf', { 7000: a.port });
+      expect(output).toContain(`${(await myself(a)).id} owns [0-5460]`);
+    });
+
     it('cluster-bus pings a node, and does not join', async () => {
       const [a] = await startCluster();
       const output = await run('cluster-bus', { 17000: a.port + BUS_PORT_OFFSET });
