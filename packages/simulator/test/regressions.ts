@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 771_000_075,
+    settings: { judge: 'durable' },
+    what: 'Q8: the power failed while a start appended two seals to a closed file, which then looked damaged',
+  },
+  {
     seed: 771_000_015,
     settings: { judge: 'disk' },
     what: 'P11: after several swaps of addresses a node knew none, and no node looked for it',

@@ -328,6 +328,29 @@ it('an intact copy is saved although the primary with older files has handed ove
   expect(shard.shard.map((node) => shard.setAside(node).length)).toEqual([0, 0, 1]);
 });
 
+it('a start syncs its opening seal alone, so that a power failure cannot make a closed file look damaged', () => {
+  const shard = new Shard(MODES.always);
+  shard.stopAll();
+  shard.start(0, 1, 2);
+  shard.push(1);
+  shard.stopAll();
+  const { disk } = shard.nodes[1];
+  const text = () =>
+    [...disk.files]
+      .filter(([path]) => path.endsWith('.incr.aof'))
+      .map(([, bytes]) => Buffer.from(bytes))
+      .join('');
+  const before = text();
+  let isHeld = false;
+  disk.intercept = ({ step }, proceed) => {
+    isHeld ||= step === 'sync' && text() !== before;
+    if (!isHeld || step !== 'sync') proceed();
+  };
+  shard.nodes[1].start();
+  shard.advance(500);
+  expect(text().slice(before.length)).toMatch(/^#[^\n]*\n$/);
+});
+
 it('a replica that moves to another shard saves nothing', () => {
   const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
   expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');

@@ -96,8 +96,12 @@ export class Appender {
     this.#syncedBytes = tail.reduce((at, { length }) => at - length, writer.position);
     this.#reportedBytes = reportedBytes ?? this.#syncedBytes;
     this.#queue(tail, this.#syncedBytes, position, Number.POSITIVE_INFINITY);
-    if (writer.position === 0) writer.timestamp(owner.time.wallMs());
+    const isNew = writer.position === 0;
+    if (isNew) writer.timestamp(owner.time.wallMs());
     this.#seal({ mark: 'open', previousBytes });
+    // An opening seal covers nothing, so the line of the history needs another one. A loaded file has its line already, and must get
+    // nothing more before its opening seal is synced: a longer torn end would look like damage.
+    if (isNew && this.#sealedHistory?.line) this.#seal({}, this.#sealedHistory);
     this.#needsWitness = true;
   }
 
@@ -223,8 +227,6 @@ export class Appender {
     this.#needsWitness = writer.sealedCount > sealedCount;
     this.#sealedHistory = history;
     this.#sealedMs = time.monotonicMs();
-    // An opening seal covers nothing, so the line of the history needs another one.
-    if (facts.mark === 'open' && history?.line) this.#seal({}, history);
   }
 
   /** A batch counts only when its last piece is in the file. */
