@@ -4,10 +4,11 @@ import { launch } from './lib/run.mjs';
 import { runTypeScript } from './lib/typescript.mjs';
 import { installAndBuild } from './lib/workspace.mjs';
 
-const USAGE = `Usage, in your project: node CLONE/scripts/add.mjs [npm's options] NAME...
+const USAGE = `Usage, in your project: node CLONE/scripts/add.mjs [options] NAME...
 
 Works like npm install, but takes slotmesh and @slotmesh/* from this clone. It builds
-them, and keeps their tarballs in vendor/slotmesh of your project.
+them, and keeps their tarballs in vendor/slotmesh of your project. It runs the
+project's package manager (npm, pnpm, yarn or bun), which gets the options.
 
 Example: node ../slotmesh/scripts/add.mjs @slotmesh/resp`;
 
@@ -17,6 +18,7 @@ await launch(async () => {
     console.log(USAGE);
     return args.length === 0 ? 2 : 0;
   }
-  const env = await installAndBuild();
-  return (await runTypeScript('scripts/add/main.ts', [process.cwd(), ...args], env)).code;
+  await installAndBuild();
+  // The build's environment has our pnpm, and the project needs the user's.
+  return (await runTypeScript('scripts/add/main.ts', [process.cwd(), ...args], process.env)).code;
 });

@@ -1,11 +1,15 @@
-// Installs built packages of this clone into another project. No registry has them, so npm must get the tarballs of their
-// dependencies in the same command.
+// Installs built packages of this clone into another project. No registry has them, so the project gets the tarballs of their
+// dependencies too.
 
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { packWorkspace, tarballName } from '../check/pack.ts';
 import { capture, Failure, root } from '../lib/run.mjs';
 import { packageDirectories } from '../lib/workspace.mjs';
+import { temporaryDirectory } from '../testing/ports.ts';
+import { packageManagerOf } from './package-manager.ts';
+import { withManifest } from './tarball.ts';
 
 /** The tarballs stay in the project, so that `npm ci` works without the clone. */
 const VENDOR = 'vendor/slotmesh';
@@ -14,9 +18,11 @@ interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly dependencies?: Readonly<Record<string, string>>;
+  readonly peerDependencies?: object;
+  readonly peerDependenciesMeta?: object;
 }
 
-/** Runs `npm install` with `args` in the folder `project`, and returns npm's output. */
+/** Runs `add` of the project's package manager with `args` in the folder `project`, and returns its output. */
 export async function addPackages(
   project: string,
   args: readonly string[],
@@ -31,13 +37,67 @@ export async function addPackages(
   if (!existsSync(join(project, 'package.json'))) {
     await capture('npm init', 'npm', ['init', '--yes'], { cwd: project, env });
   }
-  mkdirSync(join(project, VENDOR), { recursive: true });
-  await packWorkspace(join(project, VENDOR), [...needed.keys()]);
-  const tarballs = [...needed.values()].map(
-    ({ name, version }) => `./${VENDOR}/${tarballName(name, version)}`,
+  const vendor = join(project, VENDOR);
+  const tarballs = await writeTarballs(vendor, needed);
+  const ours = [...tarballs].map(([name, file]) => `${name}@file:${VENDOR}/${file}`);
+  // Only the short form of this option means the same to every package manager.
+  const others = args
+    .filter((one) => !isOurs(one))
+    .map((one) => (one === '--save-dev' ? '-D' : one));
+  const manager = packageManagerOf(project);
+  const before = tarballsInUse(project);
+  const output = await capture(`${manager} add`, manager, ['add', ...ours, ...others], {
+    cwd: project,
+    env,
+  });
+  const after = tarballsInUse(project);
+  for (const file of before) if (!after.includes(file)) rmSync(join(vendor, file));
+  return output;
+}
+
+/** Returns the file of each package. Its name has a hash, because package managers cache by path and builds share a version. */
+async function writeTarballs(
+  vendor: string,
+  packages: ReadonlyMap<string, Manifest>,
+): Promise<Map<string, string>> {
+  const packed = temporaryDirectory('slotmesh-add-');
+  try {
+    await packWorkspace(packed.path, [...packages.keys()]);
+    mkdirSync(vendor, { recursive: true });
+    const files = new Map<string, string>();
+    for (const { name, version } of packages.values()) {
+      const original = readFileSync(join(packed.path, tarballName(name, version)));
+      const tarball = withManifest(original, withOursAsPeers);
+      const hash = createHash('sha256').update(tarball).digest('hex').slice(0, 8);
+      const file = tarballName(name, `${version}-${hash}`);
+      writeFileSync(join(vendor, file), tarball);
+      files.set(name, file);
+    }
+    return files;
+  } finally {
+    await packed.remove();
+  }
+}
+
+/** pnpm, Yarn and Bun ask the registry for a dependency even if the project has it. They take an optional peer from the project. */
+function withOursAsPeers(manifest: Manifest): Manifest {
+  const all = Object.entries(manifest.dependencies ?? {});
+  const ours = all.filter(([name]) => isOurs(name));
+  const optional = ours.map(([name]) => [name, { optional: true }]);
+  return {
+    ...manifest,
+    dependencies: Object.fromEntries(all.filter(([name]) => !isOurs(name))),
+    peerDependencies: { ...manifest.peerDependencies, ...Object.fromEntries(ours) },
+    peerDependenciesMeta: { ...manifest.peerDependenciesMeta, ...Object.fromEntries(optional) },
+  };
+}
+
+/** The vendored files that the project's manifest names. */
+function tarballsInUse(project: string): string[] {
+  const manifest = readFileSync(join(project, 'package.json'), 'utf8');
+  return readdirSync(join(project, VENDOR)).filter((file) =>
+    manifest.includes(`${VENDOR}/${file}"`),
   );
-  const others = args.filter((one) => !isOurs(one));
-  return capture('npm install', 'npm', ['install', ...tarballs, ...others], { cwd: project, env });
 }
 
 function isOurs(name: string): boolean {

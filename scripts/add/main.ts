@@ -1,4 +1,4 @@
-// For add.mjs. The arguments are the project's folder, and then those for npm.
+// For add.mjs. The arguments are the project's folder, and then those for its package manager.
 
 import { launch } from '../lib/run.mjs';
 import { addPackages } from './add-packages.ts';

@@ -1,4 +1,4 @@
-// Bun and Deno, for the tests that run the packages in them. They come from npm, into a folder of this repository.
+// Bun, Deno and Yarn, for the tests that run or install the packages with them. They come from npm, into a folder of this repository.
 
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +9,7 @@ const FOLDER = fileURLToPath(new URL('../../node_modules/.cache/runtimes', impor
 const RUNTIMES = new Map([
   ['bun', '1.5.0'],
   ['deno', '2.9.6'],
+  ['yarn', '1.22.22'],
 ]);
 
 /** Appends the folder of the installed runtimes to a PATH, so that the machine's own come first. */
