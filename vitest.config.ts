@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { lateOptimization } from './scripts/testing/late-optimization.ts';
 import { LongestFirst } from './scripts/testing/longest-first.ts';
 import { TIERS } from './scripts/testing/tiers.ts';
 
@@ -36,9 +37,11 @@ const shared = {
   // takes longer than the tests of most files.
   isolate: false,
   // Most tests end before heavily inlined code has paid for its compilation.
-  execArgv: ['--max-inlined-bytecode-size-cumulative=300'],
-  // packages/simulator/test/support/built.ts
-  server: { deps: { external: [...native, /\/packages\/simulator\/dist\//] } },
+  execArgv: ['--max-inlined-bytecode-size-cumulative=300', ...lateOptimization(4)],
+  // packages/simulator/test/support/{built,bundled}.ts
+  server: {
+    deps: { external: [...native, /\/packages\/simulator\/dist\//, /\/slotmesh-mutant-/] },
+  },
 };
 
 export default defineConfig({

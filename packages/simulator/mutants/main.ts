@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { run } from '../../../scripts/lib/run.mjs';
 import { UsageError } from '../src/cli/arguments.ts';
+import { tuneEngine } from '../src/cli/engine.ts';
 import { buildMutants } from './build.ts';
 import { findMutant, MUTANTS } from './index.ts';
 import {
@@ -84,7 +85,7 @@ function report(isOk: boolean, { name }: Mutant, how: string): void {
 /** Runs the simulator's command line with the rules of a mutant; gives its exit code. */
 async function simulate(name: string, words: readonly string[]): Promise<number> {
   const mutant = findMutant(name);
-  const build = buildMutants([mutant]);
+  const build = await buildMutants([mutant]);
   try {
     // Mutants that are shown by a script have no options of their own.
     const options = isScripted(mutant) ? {} : mutant.options;
@@ -107,7 +108,8 @@ async function main(words: readonly string[]): Promise<number> {
   const name = mutantOf(words);
   if (name !== null) return simulate(name, words);
   const { mutants, searches } = parse(words);
-  const pool = new MutantPool(mutants, availableParallelism());
+  tuneEngine();
+  const pool = new MutantPool(await buildMutants(mutants), availableParallelism());
   const found = await Promise.all(
     // Long searches come first, so that no thread is idle at the end.
     mutants

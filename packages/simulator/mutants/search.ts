@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { buildMutants, type MutantBuild } from './build.ts';
+import type { MutantBuild } from './build.ts';
 import { LimitedThread } from './limited-thread.ts';
 import type { Mutant, ScriptedMutant, SearchedMutant } from './mutant.ts';
 
@@ -53,9 +53,9 @@ export class MutantPool {
   readonly #idle: LimitedThread[];
   readonly #waiting: ((thread: LimitedThread) => void)[] = [];
 
-  /** Throws MutantError where one of the mutants does not apply. */
-  constructor(mutants: readonly Mutant[], threads: number) {
-    this.#build = buildMutants(mutants);
+  /** The pool owns the build. */
+  constructor(build: MutantBuild, threads: number) {
+    this.#build = build;
     this.#idle = Array.from({ length: threads }, () => new LimitedThread(() => this.#start()));
   }
 

@@ -66,7 +66,7 @@ describe('the examples', () => {
     expect(describeDifferences(runScript(textOf('extending/scenario.txt')).differences)).toBe('');
   });
 
-  it('the mutant fits the rules', () => {
-    buildMutants([halfIsEnough]).remove();
+  it('the mutant fits the rules', async () => {
+    (await buildMutants([halfIsEnough])).remove();
   });
 });

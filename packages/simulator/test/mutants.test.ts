@@ -1,7 +1,7 @@
 // Each mutant is found, by a check that it names and within its number of seeds, and what finds it
 // says nothing of the rules as they are.
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -57,8 +57,8 @@ const HIDDEN = EXEMPTIONS.flatMap(({ name, mutants }) => {
 const TIMEOUT_MS = 3_600_000;
 
 let pool: MutantPool;
-beforeAll(() => {
-  pool = new MutantPool([...MUTANTS, ...HIDDEN], THREADS);
+beforeAll(async () => {
+  pool = new MutantPool(await buildMutants([...MUTANTS, ...HIDDEN]), THREADS);
 });
 afterAll(() => pool.close());
 
@@ -164,10 +164,10 @@ describe('an edit', () => {
     expect(() => patched(text, edit)).toThrow(why);
   });
 
-  test('of a file that there is not leaves nothing behind', () => {
+  test('of a file that there is not leaves nothing behind', async () => {
     const edits = [{ ...edit, file: 'gossip/src/no-such-file.ts' }];
     const [mutant] = MUTANTS;
-    expect(() => buildMutants([{ ...mutant, edits }])).toThrow(
+    await expect(buildMutants([{ ...mutant, edits }])).rejects.toThrow(
       'there is no gossip/src/no-such-file.ts',
     );
   });
@@ -212,17 +212,17 @@ describe('a module with mutants', () => {
 });
 
 describe('a build', () => {
-  test('leaves the real rules alone, and goes when it is done', () => {
+  test('leaves the real rules alone, and goes when it is done', async () => {
     const mutant = findMutant('fail-never-cleared');
     const [{ file, replace }] = mutant.edits;
     const [name, , path] = file.split('/');
-    const built = (modules: string): string =>
-      readFileSync(join(modules, name, 'dist', path.replace('.ts', '.js')), 'utf8');
-    const build = buildMutants([mutant]);
-    const modules = join(dirname(fileURLToPath(build.main)), '..', '..', '..');
-    expect(built(modules)).toContain(replace);
-    expect(built(join(home, '..'))).not.toContain(replace);
+    const build = await buildMutants([mutant]);
+    const folder = dirname(fileURLToPath(build.main));
+    const texts = readdirSync(folder).map((one) => readFileSync(join(folder, one), 'utf8'));
+    expect(texts.filter((text) => text.includes(mutant.name))).toHaveLength(1);
+    const real = join(home, '..', name, 'dist', path.replace('.ts', '.js'));
+    expect(readFileSync(real, 'utf8')).not.toContain(replace);
     build.remove();
-    expect(existsSync(modules)).toBe(false);
+    expect(existsSync(folder)).toBe(false);
   });
 });

@@ -16,12 +16,14 @@ import type { RunResult } from '../src/simulation.ts';
 import { OPEN_FINDINGS } from './open-findings.ts';
 import { REGRESSIONS } from './regressions.ts';
 import { built } from './support/built.ts';
+import { useBundle } from './support/bundled.ts';
 import { THREADS } from './support/threads.ts';
 
 const { commandFor } = await built<typeof import('../src/cli/arguments.ts')>('cli/arguments');
 const { runPool } = await built<typeof import('../src/cli/pool.ts')>('cli/pool');
 const { Totals } = await built<typeof import('../src/cli/totals.ts')>('cli/totals');
 const { TWICE_EVERY } = await built<typeof import('../src/run-seed.ts')>('run-seed');
+const { worker } = await useBundle();
 
 /** Long searches are for `npm run simulate`. These seeds are enough to reach what the tests below demand. */
 const SEEDS = 12;
@@ -92,6 +94,7 @@ beforeAll(async () => {
     OPEN,
   ];
   await runPool({
+    worker,
     jobs: THREADS,
     tasks: groups.flat().values(),
     done: (result, task) => {

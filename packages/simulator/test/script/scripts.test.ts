@@ -4,8 +4,13 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { describeDifferences, runScript } from '../../src/index.ts';
 import { COMMANDS } from '../../src/script/script.ts';
+import { useBundle } from '../support/bundled.ts';
+
+const { index } = await useBundle();
+const { describeDifferences, runScript }: typeof import('../../src/index.ts') = await import(
+  index.href
+);
 
 const folder = fileURLToPath(new URL('../../scripts/', import.meta.url));
 const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));
