@@ -10,15 +10,16 @@ import { installAndBuild } from './lib/workspace.mjs';
 const OUTER_OPTIONS = ['npm_config_dry_run', 'npm_config_global', 'npm_config_json'];
 
 await launch(async () => {
-  if (isPnpmInstall()) return 0;
+  if (isNeedless()) return 0;
   for (const name of OUTER_OPTIONS) delete process.env[name];
   await installAndBuild();
   await assemble(join(root, 'standalone'));
   return 0;
 });
 
-/** pnpm runs `prepare` after every install in a checkout. When it packs, it runs `prepack` too; npm's git install runs only `prepare`. */
-function isPnpmInstall() {
+/** To pack, npm and pnpm run both `prepack` and `prepare`. pnpm also runs `prepare` after every install; npm's git install runs only that. */
+function isNeedless() {
   const { npm_lifecycle_event: event, npm_execpath: program = '' } = process.env;
+  if (event === 'prepack') return basename(program) === 'npm-cli.js';
   return event === 'prepare' && basename(program).includes('pnpm');
 }

@@ -9,6 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type Reply, RespConnection } from '../clients/resp-connection.ts';
 import { eventually } from '../eventually.ts';
+import { lateOptimization } from '../late-optimization.ts';
 import { freeClusterPort, type TemporaryDirectory, temporaryDirectory } from '../ports.ts';
 import { Guard } from './guard.ts';
 
@@ -49,6 +50,9 @@ export const NODE_TIMEOUT_MS = 2000;
 
 /** For clusters in which no test wants a node to fail: servers that get no processor time for seconds keep the cluster up. */
 export const PATIENT: readonly string[] = ['--cluster-node-timeout', '10000'];
+
+/** A busy node optimizes early, which costs a third of its CPU time in a test. Real benchmarks keep that. */
+const SHORT_LIFE_FLAGS = process.env.VITEST ? lateOptimization(20) : [];
 
 const START_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 10_000;
@@ -205,6 +209,7 @@ export class ServerProcess {
     const child = spawn(
       this.kind.command,
       [
+        ...(this.kind.command === process.execPath ? SHORT_LIFE_FLAGS : []),
         ...this.kind.args,
         this.configPath,
         ...['--port', String(this.port), '--dir', this.directory.path],

@@ -1,10 +1,7 @@
 // A cluster of a release is upgraded node by node, as the runbook says, while a client writes to every shard.
 
-import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { encodeCommands } from '@slotmesh/resp';
 import { afterEach, beforeAll, expect, it } from 'vitest';
@@ -20,24 +17,34 @@ import {
   type ServerProcess,
   slotmeshNode,
 } from '../../../../scripts/testing/servers/server-process.ts';
+import { execute } from '../../../cluster/src/main.ts';
 
 const RELEASES = [
   { version: '0.4.0', commit: 'f5cd44a6', hasImport: false },
   { version: '0.5.0', commit: '740c0d1c', hasImport: true },
 ];
-const TOOL = fileURLToPath(new URL('../../../cluster/bin/slotmesh-cluster', import.meta.url));
-const PATIENTLY = { timeoutMs: 120_000 };
+const PATIENTLY = { timeoutMs: 120_000, intervalMs: 500 };
 const DIRECTIVES = ['--cluster-node-timeout', '10000', '--cluster-allow-replica-migration', 'no'];
 
 const APPENDS = ['--appendonly', 'yes'];
 const PLAIN = ['--aof-use-rdb-preamble', 'no'];
 
-const tool = (...args: string[]) => promisify(execFile)(process.execPath, [TOOL, ...args]);
+/** Between two writes while a primary changes or stops, and at other times. */
+const PAUSE_MS = { busy: 5, calm: 100 };
+
+/** Runs the cluster tool in this process, because it is polled and its start costs more than its work. */
+async function tool(...args: string[]): Promise<void> {
+  let output = '';
+  const stream = { write: (text: string) => (output += text) };
+  const code = await execute(args, { stdout: stream, stderr: stream, env: {} });
+  expect(code, output).toBe(0);
+}
 
 /** Appends one number after the other to a list, at whichever node takes it. It never sends a number twice. */
 class Appender {
   readonly acknowledged: string[] = [];
   readonly key: string;
+  pauseMs = PAUSE_MS.calm;
   #isStopped = false;
   readonly #done: Promise<void>;
 
@@ -55,10 +62,10 @@ class Appender {
         const value = String(++number);
         if ((await connection.call('RPUSH', this.key, value).catch(() => null)) === null) break;
         this.acknowledged.push(value);
-        await delay(5);
+        await delay(this.pauseMs);
       }
       connection?.close();
-      await delay(5);
+      await delay(this.pauseMs);
     }
   }
 
@@ -133,6 +140,12 @@ function testRelease({ commit, hasImport }: (typeof RELEASES)[number]): void {
         );
         for (const appender of appenders) await appender.writesMore();
       };
+      const underManyWrites = async (change: () => Promise<unknown>): Promise<void> => {
+        for (const one of appenders) one.pauseMs = PAUSE_MS.busy;
+        await Promise.all(appenders.map((one) => one.writesMore()));
+        await change();
+        for (const one of appenders) one.pauseMs = PAUSE_MS.calm;
+      };
       if (isDurable) await tool('durable', servers[0].address, 'on', '--yes');
       for (let i = 0; i < shards; i++) appenders.push(new Appender(servers, i * 6000));
       await settle(servers[0]);
@@ -144,8 +157,10 @@ function testRelease({ commit, hasImport }: (typeof RELEASES)[number]): void {
       // Only the crash may leave a write that no client has had confirmed.
       let ofCrash: string[] = [];
       for (const [i, server] of servers.entries()) {
-        await tool('failover', server.address, '--from', server.address, '--yes');
-        await server.kill('SIGTERM');
+        await underManyWrites(async () => {
+          await tool('failover', server.address, '--from', server.address, '--yes');
+          await server.kill('SIGTERM');
+        });
         kinds[i].args = [...slotmeshNode.args];
         await server.start();
         await settle(server);
@@ -154,7 +169,7 @@ function testRelease({ commit, hasImport }: (typeof RELEASES)[number]): void {
         expect(givenUp()).toEqual([]);
         const roles = await Promise.all(servers.map(isPrimary));
         const victim = servers[roles.lastIndexOf(true)];
-        await victim.kill();
+        await underManyWrites(() => victim.kill());
         for (const appender of appenders) await appender.writesMore();
         await victim.start();
         await settle(victim);
