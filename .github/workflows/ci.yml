@@ -15,6 +15,8 @@ permissions:
 env:
   # The weekly run tries other samples.
   SLOTMESH_TEST_SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}
+  # Every version and platform also runs the tests of medium length (scripts/testing/tiers.ts).
+  SLOTMESH_TEST_MEDIUM: quick
   # The commit before the change. Empty for a weekly or a manual run.
   BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
 
@@ -22,7 +24,11 @@ jobs:
   test:
     name: Node.js ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    # Both tiers take up to 45 minutes on two cores.
+    timeout-minutes: 75
+    env:
+      # After a push, one version runs both tiers. In a weekly or a manual run, all do.
+      BOTH_TIERS: ${{ github.event_name != 'pull_request' && (github.event_name != 'push' || matrix.node == 24) }}
     strategy:
       fail-fast: false
       matrix:
@@ -44,11 +50,11 @@ jobs:
       - name: Allow the network namespaces of the runbooks' test
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Check, and run both tiers of tests
-        if: github.event_name != 'pull_request'
+        if: env.BOTH_TIERS == 'true'
         # The image has conda, which installs Redis 8 and Valkey 9 for the tests, but not on the path.
         run: PATH="$PATH:$CONDA/bin" .ci/run
       - name: Check, and run the quick tier
-        if: github.event_name == 'pull_request'
+        if: env.BOTH_TIERS != 'true'
         run: npm run check && PATH="$PATH:$CONDA/bin" npm test
       - name: Run the long tests that the change affects
         if: github.event_name == 'pull_request' && matrix.node == 24

@@ -1,5 +1,5 @@
 // The two tiers of tests. `npm test` runs the quick one, `npm run test:long` the long one. A test file is quick unless it is listed here.
-// List a file that takes more than about four seconds.
+// List a file that takes more than about two seconds.
 
 import type { ProjectConfig } from 'vitest/node';
 
@@ -52,7 +52,7 @@ const LONG = [
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
   // Packaging, other test runners and other runtimes
-  'scripts/test/{foreign-replies,installed,publish,released,released-commands,summary,tiers}.test.ts',
+  'scripts/test/{foreign-replies,installed,publish,released,released-commands,released-tests,summary,tiers,vendored}.test.ts',
   'apps/slotmesh/test/standalone.test.ts',
   'apps/slotmesh/test/testing/recipes.test.ts',
   '{packages,apps}/*/test/browser.test.ts',
@@ -81,6 +81,36 @@ const LONG = [
   'packages/{bus-node,rdb,replication,topology}/test/real-server.test.ts',
   'apps/proxy/test/frameworks/frameworks.test.ts',
 ];
+
+/** The part of the long tier that takes seconds per file and needs no Linux. SLOTMESH_TEST_MEDIUM=quick moves it to the quick tier. */
+const MEDIUM = [
+  // Whole clusters in virtual time
+  'packages/server/test/{cluster,copies,definitions,durable,import,lost-writes,migration,sentinel,single-shard}/*.test.ts',
+  'packages/server/test/{persistence,replication}/*.test.ts',
+  'packages/*/test/{admin,coordinator}/*.test.ts',
+  'packages/proxy-core/test/{cross-slot,single-shard}/*.test.ts',
+  'packages/proxy-core/test/{extensions,leaving-clients,output,repeated-commands,repeated-messages,slow-nodes,users,whole-cluster}.test.ts',
+  'packages/member/test/simulation/*.test.ts',
+  'packages/{observer,playground}/test/{actions,durable,language,recording,slots}.test.ts',
+  'packages/simulator/test/{configuration,deprecated,extending,few-seeds}.test.ts',
+  'packages/simulator/test/{hash,invariants,liveness,log,recording,script}/*.test.ts',
+  // Large data, or many random cases
+  'packages/commands/src/**/{capacity,collections,in-bulk,inner-commands,long-scripts,long-text,many-clients,processor}.test.ts',
+  'packages/commands/test/{encodings,field-expiry,random-scripts}.test.ts',
+  'packages/collections/test/{bulk,list,memory,ordered-tree,streams}.test.ts',
+  'packages/keyspace/test/{collections,snapshot}.test.ts',
+  'packages/*/test/{concurrent-elections,fuzz,large-batches,lzf-equality,mutations,random-walk,topology-model}.test.ts',
+  // Programs, and clusters on sockets
+  'apps/dashboard/test/data.test.ts',
+  'apps/node/test/{growth,interop,persistence,replication}/*.test.ts',
+  'apps/node/test/deprecated.test.ts',
+  'apps/proxy/test/{hostnames,misbehaving-clients,moving-subscriptions,operations,pinned,tls}.test.ts',
+  'apps/slotmesh/test/{container,program,tool-reports}.test.ts',
+  'apps/slotmesh/test/{aof,launcher,lost-writes}/*.test.ts',
+  'apps/slotmesh/test/{embedded,testing}/{clock,durable,leftovers,proxy,shared,tls}.test.ts',
+  'scripts/test/{check-released,launchers}.test.ts',
+];
+if (process.env.SLOTMESH_TEST_MEDIUM !== 'quick') LONG.push(...MEDIUM);
 
 /** The part of the long tier in which real processes fail over by real clocks. These files run one after the other. */
 const FAILOVER = [
