@@ -81,7 +81,7 @@ export const LOST_WRITES: readonly Mutant[] = [
   }),
   scripted('reset-drops-the-last-copy', 'A replica that is reset does not save its keys.', {
     file: 'server/src/role-changes.ts',
-    find: 'this.#lostSlots.save(SlotSet.ALL, () => undefined);',
-    replace: '',
+    find: 'keyspace.databases.some(({ size }) => size > 0)',
+    replace: 'keyspace.databases.length === 0',
   }),
 ];
