@@ -316,6 +316,9 @@ importers:
       '@slotmesh/conf-file':
         specifier: workspace:^
         version: link:../conf-file
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
       '@slotmesh/glob':
         specifier: workspace:^
         version: link:../glob
@@ -325,6 +328,9 @@ importers:
 
   packages/aof:
     dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
       '@slotmesh/kernels':
         specifier: workspace:^
         version: link:../kernels
@@ -533,6 +539,9 @@ importers:
 
   packages/io:
     dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics
@@ -771,12 +780,18 @@ importers:
 
   packages/rdb:
     dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
       '@slotmesh/kernels':
         specifier: workspace:^
         version: link:../kernels
 
   packages/replication:
     dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine

@@ -32,10 +32,10 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['json', pure('extension')],
   ['bloom', pure('extension')],
   ['kernels', pure()],
-  ['rdb', { imports: ['kernels'], pure: true, impureFolder: 'async' }],
-  ['aof', pure('kernels', 'resp', 'rdb')],
+  ['rdb', { imports: ['crc16-slots', 'kernels'], pure: true, impureFolder: 'async' }],
+  ['aof', pure('crc16-slots', 'kernels', 'resp', 'rdb')],
   ['machine', pure()],
-  ['replication', pure('machine', 'resp')],
+  ['replication', pure('crc16-slots', 'machine', 'resp')],
   ['slot-store', pure('crc16-slots')],
   // Its folder `async` runs the rules on the caller's client.
   ['slot-migration', { ...pure('crc16-slots', 'resp'), impureFolder: 'async' }],
@@ -54,7 +54,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['keyspace', pure('arena', 'collections', 'crc16-slots', 'glob')],
   ['command-table', pure('resp')],
   ['prompt', pure('resp', 'command-table')],
-  ['acl', pure('resp', 'conf-file', 'glob', 'command-table')],
+  ['acl', pure('crc16-slots', 'resp', 'conf-file', 'glob', 'command-table')],
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
   [
@@ -159,7 +159,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       ...['conf-file', 'server', 'memory-host', 'observer', 'simulator'],
     ),
   ],
-  ['io', outside('metrics')],
+  ['io', outside('crc16-slots', 'metrics')],
   // Node.js can read certificates, but not encode them.
   [
     'certificates',

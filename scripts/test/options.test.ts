@@ -1,16 +1,29 @@
 // One property of the options of public packages: undefined means the default, and a wrong value throws an error that names the option.
 
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import * as acl from '@slotmesh/acl';
+import * as aof from '@slotmesh/aof';
 import * as bus from '@slotmesh/cluster-bus';
 import { ClusterCore, type ClusterOptions, clusterDefaults } from '@slotmesh/cluster-core';
+import { COMMANDS, CommandTable } from '@slotmesh/command-table';
+import * as commands from '@slotmesh/commands';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { Failover, type FailoverOptions, failoverDefaults } from '@slotmesh/failover';
 import { Gossip, type GossipOptions, gossipDefaults } from '@slotmesh/gossip';
+import * as io from '@slotmesh/io';
+import * as keyspace from '@slotmesh/keyspace';
+import * as lua from '@slotmesh/lua';
 import { seededRandom } from '@slotmesh/machine';
+import * as memory from '@slotmesh/memory-host';
 import * as migration from '@slotmesh/migration';
 import * as conf from '@slotmesh/nodes-conf';
+import * as observer from '@slotmesh/observer';
 import * as rdb from '@slotmesh/rdb';
+import * as replication from '@slotmesh/replication';
 import * as resp from '@slotmesh/resp';
+import * as router from '@slotmesh/router';
 import fc from 'fast-check';
+import { type OpenOptions, open } from 'slotmesh';
 import { expect, it } from 'vitest';
 
 const ID = 'a'.repeat(40);
@@ -28,6 +41,10 @@ const WRONG: Record<string, unknown[]> = {
   object: [7, 'text', true],
 };
 
+/** Options that may be negative. */
+const SIGNED = /^(AofWriter|Memory|DatasetLoader).* (seed|unixStartMs|nowMs)$/;
+const checked = new Set<string>();
+
 /** `sample` has a right value for every option. `use` returns something that shows the options in effect. */
 function check<T>(
   type: string,
@@ -35,6 +52,7 @@ function check<T>(
   use: (options: T) => unknown,
   required: readonly string[] = [],
 ): void {
+  checked.add(type);
   const entries = Object.entries(sample);
   const optional = Object.keys(sample).filter((name) => !required.includes(name));
   const run = async (options: object) => use(options as T);
@@ -46,6 +64,7 @@ function check<T>(
         expect(await run({ ...given, ...undefineds })).toEqual(await run(given));
         for (const [name, right] of entries) {
           for (const wrong of WRONG[typeof right]) {
+            if (wrong === -1 && SIGNED.test(`${type} ${name}`)) continue;
             await expect(run({ ...given, [name]: wrong }), `${name}: ${wrong}`).rejects.toThrow(
               name,
             );
@@ -215,6 +234,182 @@ check<migration.SlotExportOptions>(
   (options) => new migration.SlotExport(options).state,
   Object.keys(needed),
 );
+
+const random = seededRandom(1);
+const commandTable = new CommandTable(COMMANDS);
+check<acl.UsersOptions>(
+  'UsersOptions',
+  { databaseCount: 1, allChannelsByDefault: () => true, keepsUnknownCommands: true },
+  (options) => new acl.Users(commandTable, options).build('u', []).permissions[0].commands,
+);
+check<aof.AofWriterOptions>(
+  'AofWriterOptions',
+  { seed: -1, position: 1 },
+  (options) => new aof.AofWriter(options).position,
+  ['seed'],
+);
+check<rdb.RdbWriterOptions>(
+  'RdbWriterOptions',
+  { version: 11, compression: false, checksum: false },
+  (options) => new rdb.RdbWriter(options).version,
+);
+check<rdb.RdbReaderOptions>(
+  'RdbReaderOptions',
+  { limits: {}, collections: port, isSliced: true, slicesModules: true },
+  (options) => new rdb.RdbReader(options),
+);
+check<lua.LuaOptions>(
+  'LuaOptions',
+  { steps: 99, memoryMaxBytes: Infinity, onSteps: ignore, heapBytes: () => 0, onMemory: ignore },
+  (options) => void new lua.Lua(options),
+);
+check<io.TlsAcceptorOptions>(
+  'TlsAcceptorOptions',
+  { handshakeMsMax: 1, handshakesMax: () => 1, handshakesPerTurn: () => 1, onFailure: ignore },
+  (options) => new io.TlsAcceptor(options),
+);
+const ciphers = { protocols: 'TLSv1.3', ciphers: '', ciphersuites: '', peerNames: [] };
+check<io.TlsClientOptions>(
+  'TlsClientOptions',
+  { ...ciphers, verify: 'none', servername: 'a', otherNames: [] },
+  (options) => void io.TlsClient.withCertificates({}, options),
+  ['verify'],
+);
+check<io.TlsServerOptions>(
+  'TlsServerOptions',
+  { ...ciphers, clientCertificates: 'none', prefersOwnCiphers: true, sessionTimeoutS: 0 },
+  (options) => {
+    try {
+      io.TlsServer.withCertificates({}, options);
+    } catch (error) {
+      if (!String(error).includes('needs a certificate')) throw error;
+    }
+  },
+  ['clientCertificates'],
+);
+check<replication.ReplicationOptions>(
+  'ReplicationOptions',
+  {
+    ...replication.DEFAULT_REPLICATION_OPTIONS,
+    ...{ user: 'u', password: 'p', announceHost: 'h', announceNodeId: ID },
+    ...{ stampId: String, logBuffers: port, extensions: [], replicaModules: [] },
+  },
+  (options) =>
+    new replication.Replication({ options, random, nowMs: 1, saved: null, startsAsReplica: false })
+      .options,
+);
+
+const space = { databases: 1, bySlot: false, hashKey: { low: 1, high: 2 } };
+const { databases, collections } = new keyspace.MemoryKeyspace(space);
+const load = { bySlot: false, nowMs: 1, keepsExpired: false };
+check<keyspace.KeyspaceOptions>(
+  'KeyspaceOptions',
+  { ...space, segmentsMax: Infinity, regionBytesMax: 0 },
+  (options) => new keyspace.MemoryKeyspace(options).databases.length,
+  Object.keys(space),
+);
+check<commands.DatasetLoaderOptions>(
+  'DatasetLoaderOptions',
+  {
+    ...load,
+    ...{ takeFunctions: () => null, takeScripts: ignore, takeSlotImports: ignore },
+    ...{ takeImportRecord: ignore, code: port, limits: {} },
+  },
+  (options) => new commands.DatasetLoader(databases, collections, options),
+  Object.keys(load),
+);
+check<commands.DatasetWriterOptions>(
+  'DatasetWriterOptions',
+  {
+    ...{ aux: [], functions: [], scripts: [], slotImports: [], importRecord: '', memory: port },
+    ...{ slots: new Set(), checksum: false, format: 'redis', version: 11, compression: false },
+  },
+  (options) => new commands.DatasetWriter([], collections, options),
+);
+
+const routing = { table: new router.SlotTable(), retries: new router.RetryPolicy(random) };
+const refreshing = { table: routing.table, seeds: [], random };
+check<router.RetryOptions>(
+  'RetryOptions',
+  { patienceMs: Infinity, attemptsMax: 9, delayMinMs: 1, delayMaxMs: 1 },
+  (options) => new router.RetryPolicy(random, options),
+);
+check<router.RouterOptions>(
+  'RouterOptions',
+  { ...routing, reads: 'nearest', zone: 'a', aloneBytesMin: Infinity },
+  (options) => new router.RequestRouter(options, port),
+  Object.keys(routing),
+);
+check<router.RefresherOptions>(
+  'RefresherOptions',
+  {
+    ...refreshing,
+    ...{ intervalMinMs: 1, intervalMaxMs: 1, intervalIdleMs: 1 },
+    ...{ nodesAsked: 1, timeoutMs: 1, tls: true },
+  },
+  (options) => new router.SlotRefresher(options),
+  Object.keys(refreshing),
+);
+
+const servers = {
+  ...{ directives: {}, extensions: [], ports: [7000] },
+  ...{ seed: -1, unixStartMs: 1e12, delayMs: 0, log: ignore },
+};
+const cluster = new memory.MemoryCluster({ primaries: 1 });
+check<memory.MemoryServersOptions>(
+  'MemoryServersOptions',
+  servers,
+  (options) => new memory.MemoryServers(1, options).nodes[0].port,
+);
+check<memory.MemoryClusterOptions>(
+  'MemoryClusterOptions',
+  { ...servers, primaries: 1, replicas: 0 },
+  (options) => new memory.MemoryCluster(options).nodes[0].port,
+  ['primaries'],
+);
+check<memory.MemoryProxyOptions>(
+  'MemoryProxyOptions',
+  { port: 1, settings: {}, memoryBudgetBytes: Infinity, log: ignore },
+  (options) => cluster.startProxy(options).core.settings,
+);
+it('gives the settings of a proxy in memory their defaults', () => {
+  const settings = { cluster: undefined, password: undefined } as never;
+  expect(cluster.startProxy({ settings }).core.settings).toEqual(
+    cluster.startProxy().core.settings,
+  );
+});
+check<observer.ObserverOptions>(
+  'ObserverOptions',
+  {
+    host: { time: new memory.VirtualProcess(cluster.time), network: port },
+    ...{ seeds: [], credentials: { password: 'p' }, allowsActions: true },
+  },
+  (options) => void observer.createObserver(options),
+  ['host', 'seeds'],
+);
+check<OpenOptions>(
+  'OpenOptions',
+  { port: 0, config: {}, extensions: [], log: ignore, shared: false, readOnly: false },
+  async (options) => (await open(options)).close(),
+);
+
+/** The types that have no case yet. This list may only get shorter. */
+const WITHOUT_CASE = `
+  ArgumentOptions BackoffOptions CompileOptions DumpOptions DurabilityOptions FaultOptions
+  LinkOptions LoggerOptions MemberOptions ParseDumpOptions ProxyCoreOptions ReplaceOptions
+  RestoreOptions ServerOptions SessionOptions SimulationOptions TcpListenOptions
+  UnixListenOptions ViewOptions`;
+
+it('has a case for each options type that the main entry of a package names', () => {
+  const root = new URL('../../packages/', import.meta.url);
+  const names = readdirSync(root)
+    .map((name) => new URL(`${name}/src/index.ts`, root))
+    .filter(existsSync)
+    .flatMap((entry) => readFileSync(entry, 'utf8').match(/^export (type )?\{[^}]*\}/gm) ?? [])
+    .flatMap((list) => list.match(/\b[A-Z]\w*Options\b(?! as)/g) ?? []);
+  const missing = new Set(names.filter((name) => !checked.has(name)));
+  expect([...missing].sort()).toEqual(WITHOUT_CASE.match(/\w+/g));
+});
 
 it('takes values with one meaning, and the options of other packages', () => {
   const options = { nodeTimeoutMs: '5000', blacklistTtlS: Infinity, lease: 0, other: 1 } as never;

@@ -1,6 +1,7 @@
 // The users of one server.
 
 import type { CommandTable } from '@slotmesh/command-table';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type CommandCatalog, catalogOf } from './command-catalog.ts';
 import { AclError } from './errors.ts';
 import { hashOf, includesHash } from './passwords.ts';
@@ -24,6 +25,12 @@ export interface UsersOptions {
   readonly keepsUnknownCommands?: boolean;
 }
 
+const RULES: OptionRules<UsersOptions> = {
+  databaseCount: option.amount,
+  allChannelsByDefault: option.callback,
+  keepsUnknownCommands: option.flag,
+};
+
 /** One user was created, changed or deleted. */
 export interface UserChange {
   readonly name: string;
@@ -42,6 +49,8 @@ export class Users {
   /** `table` has the true names of the commands: rules ignore `rename-command`. */
   constructor(table: CommandTable, options: UsersOptions = {}) {
     this.#catalog = catalogOf(table);
+    // Only checked: a copy would freeze getters.
+    readOptions(RULES, options);
     this.#options = options;
     this.replaceAll([]);
   }

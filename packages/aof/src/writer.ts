@@ -1,5 +1,6 @@
 // Hot path: per command written. Makes the bytes of an append-only file: batches of commands, each followed by a seal.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Arguments, isFinalBuffer, writeBytes, writeLatin1 } from '@slotmesh/resp';
 import { Blocks } from './blocks.ts';
 import { crc32 } from './crc32.ts';
@@ -37,6 +38,11 @@ export interface AofWriterOptions {
   readonly position?: number;
 }
 
+const RULES: OptionRules<AofWriterOptions> = {
+  seed: option.matching('a number', (value) => !Number.isNaN(Number(value))),
+  position: option.amount,
+};
+
 /** What a seal says beside its checksum. See {@link Seal}. */
 export interface SealFacts
   extends Pick<Seal, 'timeMs' | 'syncedBytes' | 'mark' | 'previousBytes' | 'nextSequence'> {
@@ -67,7 +73,8 @@ export class AofWriter {
   #takenChecksum: number;
   readonly #unsummed: UnsummedBatch[] = [];
 
-  constructor({ seed, position = 0 }: AofWriterOptions) {
+  constructor(options: AofWriterOptions) {
+    const { seed, position = 0 } = readOptions(RULES, options);
     this.#seed = seed >>> 0;
     this.#takenChecksum = this.#seed;
     this.position = position;

@@ -9,6 +9,7 @@ import {
 } from '@slotmesh/arena';
 import { Collections } from '@slotmesh/collections';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { BlockCompactor } from './block-compactor.ts';
 import { EmptiedStores } from './emptied-stores.ts';
 import { AccessClock, Xorshift } from './entries/access-clock.ts';
@@ -51,6 +52,14 @@ export interface KeyspaceOptions {
   readonly regionBytesMax?: number | undefined;
 }
 
+const RULES: OptionRules<KeyspaceOptions> = {
+  databases: option.amount,
+  segmentsMax: option.amount,
+  regionBytesMax: option.amount,
+  bySlot: option.flag,
+  hashKey: option.object,
+};
+
 /** A {@link Keyspace} in memory. */
 export class MemoryKeyspace implements Keyspace {
   readonly databases: readonly Database[];
@@ -78,7 +87,8 @@ export class MemoryKeyspace implements Keyspace {
   /** Bytes of the blocks that no key referred to when nothing waited to be freed. */
   #unkeyedLast = 0;
 
-  constructor(options: KeyspaceOptions) {
+  constructor(given: KeyspaceOptions) {
+    const options = readOptions(RULES, given);
     this.#slotCount = options.bySlot ? SLOT_COUNT : 1;
     const { low, high } = options.hashKey;
     const random = new Xorshift(low ^ (high << 1)).next;

@@ -100,6 +100,13 @@ export class Lua {
   #account: MemoryAccount = this.#callAccount;
 
   constructor(options: LuaOptions = {}) {
+    for (const name of ['steps', 'memoryMaxBytes'] as const) {
+      if (!((options[name] ?? 0) >= 0)) throw new TypeError(`${name} must be a number from 0 on`);
+    }
+    for (const name of ['onSteps', 'heapBytes', 'onMemory'] as const) {
+      if (options[name] && typeof options[name] !== 'function')
+        throw new TypeError(`${name} must be a function`);
+    }
     this.#options = options;
     this.#steps = options.steps ?? STEPS_DEFAULT;
     this.#hooks = {

@@ -1,5 +1,6 @@
 // A whole cluster in one process, without a port or a file. Its time passes when it is told to, so a failover takes milliseconds.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Random, seededRandom } from '@slotmesh/machine';
 import type { ProxyCoreSettings } from '@slotmesh/proxy-core';
 import type { NewNode } from '@slotmesh/topology';
@@ -12,6 +13,7 @@ import {
   MemoryServers,
   type MemoryServersOptions,
   numberedAddress,
+  SERVERS_RULES,
 } from './memory-servers.ts';
 import { UNIX_START_MS } from './virtual-process.ts';
 
@@ -35,6 +37,12 @@ export interface MemoryClusterOptions extends MemoryServersOptions {
   readonly replicas?: number;
 }
 
+const RULES: OptionRules<MemoryClusterOptions> = {
+  ...SERVERS_RULES,
+  primaries: option.amount,
+  replicas: option.amount,
+};
+
 /** A proxy in front of a cluster in memory. */
 export interface MemoryProxyOptions {
   /** Default 7777. If the cluster has `ports`, the proxy has the address 127.0.0.1 as well, and needs a port of its own. */
@@ -47,13 +55,21 @@ export interface MemoryProxyOptions {
   readonly log?: (line: string) => void;
 }
 
+const PROXY_RULES: OptionRules<MemoryProxyOptions> = {
+  port: option.amount,
+  memoryBudgetBytes: option.amount,
+  settings: option.object,
+  log: option.callback,
+};
+
 /** The primaries come first among the nodes, in the order of their slots, then a replica of each, and so on. */
 export class MemoryCluster extends MemoryServers {
   readonly #options: MemoryClusterOptions;
   readonly #proxies: MemoryProxy[] = [];
 
   /** Starts a cluster. When this returns, all nodes agree and serve all slots. */
-  constructor(options: MemoryClusterOptions = {}) {
+  constructor(given: MemoryClusterOptions = {}) {
+    const options = readOptions(RULES, given);
     const { primaries = 3, replicas = 0, seed = 1 } = options;
     const directives = { ...DIRECTIVES, ...options.directives };
     super(primaries * (1 + replicas), { ...options, directives });
@@ -83,12 +99,13 @@ export class MemoryCluster extends MemoryServers {
   }
 
   /** Starts a proxy on a machine of its own. Clients reach it by {@link open}. */
-  startProxy({
-    port = PROXY_PORT,
-    settings,
-    memoryBudgetBytes,
-    log = () => undefined,
-  }: MemoryProxyOptions = {}): MemoryProxy {
+  startProxy(options: MemoryProxyOptions = {}): MemoryProxy {
+    const {
+      port = PROXY_PORT,
+      settings,
+      memoryBudgetBytes,
+      log = () => undefined,
+    } = readOptions(PROXY_RULES, options);
     const { seed = 1, ports, unixStartMs = UNIX_START_MS } = this.#options;
     const number = this.#proxies.length;
     const cluster = this.nodes.map((node) => ({ host: node.address, port: node.port }));
@@ -100,7 +117,7 @@ export class MemoryCluster extends MemoryServers {
       address: ports === undefined ? numberedAddress(2, number + 1) : this.nodes[0].address,
       port,
       unixStartMs,
-      settings: { cluster, ...settings },
+      settings: { ...settings, cluster: settings?.cluster ?? cluster },
       memoryBudgetBytes,
       log,
     });

@@ -66,9 +66,10 @@ export class MemoryProxy {
     started.machine = this.machine;
     const host = new MemoryHost({ process: started, network, address, disk: newDisk(), random });
     const { memoryBudgetBytes } = this.#parts;
+    const given = Object.entries({ ...settings }).filter(([, value]) => value !== undefined);
     const core = createProxyCore({
       host,
-      settings: { ...DEFAULT_PROXY_SETTINGS, ...settings },
+      settings: { ...DEFAULT_PROXY_SETTINGS, ...Object.fromEntries(given) },
       log: { notice: log, warning: log },
       ...(memoryBudgetBytes !== undefined && { memoryBudgetBytes }),
     });

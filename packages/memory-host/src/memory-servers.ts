@@ -1,5 +1,6 @@
 // Servers in one process, joined by a network in memory. Their time passes when it is told to, so the expiry of a key takes no time.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { Extension } from '@slotmesh/extension';
 import { seededRandom } from '@slotmesh/machine';
 import type { Reply } from '@slotmesh/resp';
@@ -48,6 +49,19 @@ export interface MemoryServersOptions {
   readonly log?: (node: number, line: string) => void;
 }
 
+const signed = option.matching('a number', (value) => !Number.isNaN(Number(value)));
+
+/** A cluster has these options too. */
+export const SERVERS_RULES: OptionRules<MemoryServersOptions> = {
+  directives: option.object,
+  extensions: option.object,
+  ports: option.object,
+  seed: signed,
+  unixStartMs: signed,
+  delayMs: option.amount,
+  log: option.callback,
+};
+
 /** The nodes did not agree, or a reply did not come. */
 export class MemoryClusterError extends Error {
   override readonly name = 'MemoryClusterError';
@@ -72,7 +86,8 @@ export class MemoryServers {
   readonly #clients: VirtualProcess;
   readonly #clientAddress: string;
 
-  constructor(count: number, options: MemoryServersOptions = {}) {
+  constructor(count: number, given: MemoryServersOptions = {}) {
+    const options = readOptions(SERVERS_RULES, given);
     const { directives = {}, ports, seed = 1, unixStartMs = UNIX_START_MS } = options;
     const { delayMs = 0, log = () => undefined } = options;
     const { time } = this;

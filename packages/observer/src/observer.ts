@@ -1,5 +1,6 @@
 // Joins the parts of an observer: the watch, the operator and the scraper.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { flawOf } from './actions/check-action.ts';
 import { Operator } from './actions/operator.ts';
 import type { Observer, ObserverOptions } from './api.ts';
@@ -9,9 +10,16 @@ import { ViewStore } from './view/store.ts';
 import { ClusterWatch } from './watch/cluster-watch.ts';
 import { Timeline } from './watch/timeline.ts';
 
+const RULES: OptionRules<ObserverOptions> = {
+  host: option.object,
+  seeds: option.object,
+  credentials: option.nested({}),
+  allowsActions: option.flag,
+};
+
 /** Creates an observer. It connects to nothing before it is used. */
 export function createObserver(options: ObserverOptions): Observer {
-  const { host, seeds, allowsActions = false } = options;
+  const { host, seeds, allowsActions = false } = readOptions(RULES, options);
   const book = new AddressBook(seeds);
   const store = new ViewStore(host.time);
   const timeline = new Timeline(store);

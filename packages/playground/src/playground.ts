@@ -55,7 +55,8 @@ export class Playground {
 
   /** Starts the scenario's cluster, and runs no step yet. `seed` replaces the scenario's. Throws a `ScenarioError`. */
   constructor(scenario: Scenario, options: { readonly seed?: number } = {}) {
-    const world = new World({ ...parseSettings(scenario.cluster), ...options });
+    const settings = parseSettings(scenario.cluster);
+    const world = new World({ ...settings, ...options, seed: options?.seed ?? settings.seed });
     this.#steps = scenario.steps;
     this.#watch = new Watch(world);
     this.#stage = new Stage(world);

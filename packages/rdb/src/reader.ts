@@ -6,6 +6,7 @@
 //
 // For a visitor, each part of a collection is an item. A reader that works in slices also takes long strings out of their items.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Crc64 } from '@slotmesh/kernels/internal';
 import { ArrivingString, LONG_STRING_BYTES, type StringHead } from './decoding/arriving-string.ts';
 import { ChunkedInput } from './decoding/chunked-input.ts';
@@ -62,6 +63,13 @@ export interface RdbReaderOptions {
   readonly slicesModules?: boolean;
 }
 
+const RULES: OptionRules<RdbReaderOptions> = {
+  limits: (limits) => limits,
+  collections: option.object,
+  isSliced: option.flag,
+  slicesModules: option.flag,
+};
+
 /**
  * Reads an RDB file. Push chunks, and take events until `next()` returns null. After the event `end` the reader ignores
  * its input; {@link RdbReader.rest} returns what follows the file.
@@ -102,7 +110,8 @@ export class RdbReader {
   #isDone = false;
   #failure: RdbError | null = null;
 
-  constructor(options: RdbReaderOptions = {}) {
+  constructor(given: RdbReaderOptions = {}) {
+    const options = readOptions(RULES, given);
     const limits = rdbLimitsOf(options.limits);
     this.#isSliced = options.isSliced ?? false;
     this.#slicesModules = options.slicesModules ?? false;

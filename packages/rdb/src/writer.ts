@@ -1,6 +1,7 @@
 // Hot path: per entry. Writes an RDB file into a buffer that the caller can empty at any time, so a file can be streamed
 // in slices between other work. String values are written directly from the caller's buffer.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Crc64 } from '@slotmesh/kernels/internal';
 import { encodeValue, typeOfValue } from './encoding/encode-value.ts';
 import { RdbEncoder } from './encoding/encoder.ts';
@@ -44,6 +45,13 @@ export interface RdbWriterOptions {
   readonly checksum?: boolean;
 }
 
+const RULES: OptionRules<RdbWriterOptions> = {
+  // `checkWrittenVersion` has its own error.
+  version: (version) => version,
+  compression: option.flag,
+  checksum: option.flag,
+};
+
 /** @throws RdbUsageError if the version cannot be written */
 export function checkWrittenVersion(version: number): void {
   const isOfRedis = version >= WRITTEN_VERSION_MIN && version <= WRITTEN_VERSION_MAX;
@@ -71,7 +79,8 @@ export class RdbWriter {
   #spare: Uint8Array | null = null;
 
   /** @throws RdbUsageError if the version cannot be written */
-  constructor(options: RdbWriterOptions = {}) {
+  constructor(given: RdbWriterOptions = {}) {
+    const options = readOptions(RULES, given);
     const { version = DEFAULT_VERSION, compression = true, checksum = true } = options;
     checkWrittenVersion(version);
     this.version = version;

@@ -6,6 +6,7 @@
 import { type Slabs, writeBytes } from '@slotmesh/arena';
 import type { Collections } from '@slotmesh/collections';
 import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Database, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import {
   type RdbEntry,
@@ -50,6 +51,22 @@ export interface DatasetLoaderOptions {
   /** What one value may cost; by default, whatever the keyspace can hold. */
   readonly limits?: Partial<RdbLimits>;
 }
+
+const RULES: OptionRules<DatasetLoaderOptions> = {
+  bySlot: option.flag,
+  keepsExpired: option.flag,
+  takeFunctions: option.callback,
+  takeScripts: option.callback,
+  takeSlotImports: option.callback,
+  takeImportRecord: option.callback,
+  code: option.object,
+  nowMs: option.matching('a number', (value) => !Number.isNaN(Number(value))),
+  limits: (value, name) =>
+    option.nested<RdbLimits>(
+      { stringBytesMax: option.amount, valueBytesMax: option.amount, elementsMax: option.amount },
+      DATASET_LIMITS,
+    )(value, name),
+};
 
 /** Room for a key at first. */
 const KEY_BYTES = 256;
@@ -151,7 +168,7 @@ export class DatasetLoader {
     this.#entries = new FileEntries(types, collections, (head, kind, bytes, start, end, isOwn) =>
       this.#load(head, kind, bytes, start, end, isOwn),
     );
-    const limits = { ...DATASET_LIMITS, ...options.limits };
+    const { limits = DATASET_LIMITS } = readOptions(RULES, options);
     this.#reader = new RdbReader({
       limits,
       collections: this.#entries,

@@ -3,6 +3,7 @@
 // Entries of any database may come at any time (dataset-walk.ts). The file then says which one they are of, as often as needed.
 
 import { BufferCell, type Collections } from '@slotmesh/collections';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Database, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
 import { type RdbEncoder, RdbWriter } from '@slotmesh/rdb';
 import { latin1Bytes } from '../bytes/bytes.ts';
@@ -47,6 +48,21 @@ export interface DatasetWriterOptions {
   /** That of the keyspace. It counts the writer's memory until `close`, and says when the writer should hurry. */
   readonly memory?: SnapshotMemory | undefined;
 }
+
+const RULES: OptionRules<DatasetWriterOptions> = {
+  aux: option.object,
+  functions: option.object,
+  scripts: option.object,
+  slotImports: option.object,
+  slots: option.object,
+  memory: option.object,
+  importRecord: option.text,
+  checksum: option.flag,
+  compression: option.flag,
+  format: option.oneOf(['redis', 'valkey9']),
+  // `RdbWriter` checks it.
+  version: (version) => version,
+};
 
 /**
  * Bytes are set aside in parts of this size: many writes between two steps hand over much, and whoever takes it must not
@@ -105,7 +121,7 @@ export class DatasetWriter {
       compression = true,
       format = 'redis',
       version = rdbVersionOf(format),
-    } = options;
+    } = readOptions(RULES, options);
     this.#writer = new RdbWriter({ version, checksum, compression });
     this.#types = types;
     this.#collections = collections.withOwnReaders();

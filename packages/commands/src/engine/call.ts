@@ -5,7 +5,7 @@
 // when it ends, also if it throws.
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
-import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
+import type { ExpiredKeys } from '@slotmesh/keyspace';
 import { isOverBudget } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
@@ -18,7 +18,7 @@ import {
 import { isBlocking } from '../services/blocking/waits.ts';
 import { sinksOf } from '../services/propagation/propagation.ts';
 import type { Session } from '../sessions/session.ts';
-import { requireRoom } from './capacity.ts';
+import { isArenaFull, requireRoom } from './capacity.ts';
 import type { CommandHandler } from './command-handler.ts';
 import { type CommandCaller, CommandContext } from './context.ts';
 import { Gate } from './gate.ts';
@@ -304,5 +304,5 @@ export class Calls implements CommandCaller {
 /** The reply for an exception that reports a limit. Null for any other, which is a bug. */
 function refusalOf(thrown: unknown): string | null {
   if (isOverBudget(thrown)) return thrown.message;
-  return thrown instanceof ArenaFullError ? DATABASE_FULL : null;
+  return isArenaFull(thrown) ? DATABASE_FULL : null;
 }

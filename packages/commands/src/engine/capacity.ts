@@ -25,3 +25,8 @@ export function requireRoom(
   if (server.keyspace.hasRoom?.(bytes, mayUseReserve) !== false) return;
   if (!DELETIONS.has(command.fullName)) throw new ArenaFullError();
 }
+
+/** Goes by the name, because the caller's keyspace may come from another copy of its package. */
+export function isArenaFull(thrown: unknown): boolean {
+  return (thrown as Error | null)?.name === 'ArenaFullError';
+}

@@ -2,7 +2,7 @@
 // A link uses short frames while the headers of both ends ask for them. The rules always see whole messages.
 
 import {
-  BusDecodeError,
+  type BusDecodeError,
   type BusMessage,
   busMessageBytes,
   MessageFlag,
@@ -296,8 +296,10 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
     let message: BusMessage | undefined;
     try {
       message = link.decoder.next();
-    } catch (error) {
-      if (!(error instanceof BusDecodeError)) throw error;
+    } catch (thrown) {
+      // By name: the caller's codec may come from another copy of the package.
+      const error = thrown as BusDecodeError;
+      if (error?.name !== 'BusDecodeError') throw error;
       this.#parts.log.verbose(`Bad cluster bus packet: ${error.message}`);
       if (!error.closesLink) return true;
       this.#drop(link);

@@ -2,6 +2,7 @@
 // answers everything else. So a socket waits until its first record has arrived, and then until its turn has come.
 
 import type { Socket } from 'node:net';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Connection, type TlsPeer } from '../connection.ts';
 import type { Accept } from '../listener.ts';
 import type { TlsServer } from './server.ts';
@@ -20,6 +21,13 @@ export interface TlsAcceptorOptions {
    */
   readonly onFailure?: (code: string, remoteAddress: string) => void;
 }
+
+const RULES: OptionRules<TlsAcceptorOptions> = {
+  handshakeMsMax: option.amount,
+  handshakesMax: option.callback,
+  handshakesPerTurn: option.callback,
+  onFailure: option.callback,
+};
 
 /** What a port accepts. */
 export interface TlsPort {
@@ -56,6 +64,8 @@ export class TlsAcceptor {
   #isScheduled = false;
 
   constructor(options: TlsAcceptorOptions = {}) {
+    // Only checked: a copy would freeze getters.
+    readOptions(RULES, options);
     this.#options = options;
   }
 

@@ -3,6 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { TlsError } from '../errors.ts';
 import {
   configuring,
@@ -31,6 +32,16 @@ export interface TlsClientOptions extends TlsCiphers {
   readonly peerNames?: readonly string[];
 }
 
+const RULES: OptionRules<TlsClientOptions> = {
+  verify: option.oneOf(['name', 'chain', 'none']),
+  protocols: option.text,
+  ciphers: option.text,
+  ciphersuites: option.text,
+  servername: option.text,
+  otherNames: option.object,
+  peerNames: option.object,
+};
+
 /** The address of a `Target`. */
 interface Destination {
   readonly host: string;
@@ -50,7 +61,7 @@ export class TlsClient {
 
   /** @throws a {@link TlsError} */
   static withCertificates(material: TlsMaterial, options: TlsClientOptions): TlsClient {
-    const { verify, servername = '', otherNames = [] } = options;
+    const { verify, servername = '', otherNames = [] } = readOptions(RULES, options);
     if (verify === 'chain' && material.ca === undefined) {
       throw new TlsError('an authority (CA certificate) is needed to check the server');
     }

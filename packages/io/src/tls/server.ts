@@ -3,6 +3,7 @@
 import { constants, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { TlsPeer } from '../connection.ts';
 import { errorCode, TlsError } from '../errors.ts';
 import {
@@ -27,6 +28,16 @@ export interface TlsServerOptions extends TlsCiphers {
   /** How long a client may resume its session; 0 = never. Default: 300. */
   readonly sessionTimeoutS?: number;
 }
+
+const RULES: OptionRules<TlsServerOptions> = {
+  clientCertificates: option.oneOf(['required', 'optional', 'none']),
+  protocols: option.text,
+  ciphers: option.text,
+  ciphersuites: option.text,
+  peerNames: option.object,
+  prefersOwnCiphers: option.flag,
+  sessionTimeoutS: option.amount,
+};
 
 /** Learns the outcome of a handshake, unless the socket is closed without a reason. */
 export interface HandshakeListener {
@@ -67,7 +78,11 @@ export class TlsServer {
 
   /** @throws a {@link TlsError} */
   static withCertificates(material: TlsMaterial, options: TlsServerOptions): TlsServer {
-    const { clientCertificates, prefersOwnCiphers = false, sessionTimeoutS = 300 } = options;
+    const {
+      clientCertificates,
+      prefersOwnCiphers = false,
+      sessionTimeoutS = 300,
+    } = readOptions(RULES, options);
     if (material.cert === undefined) throw new TlsError('a server needs a certificate and its key');
     if (clientCertificates !== 'none' && material.ca === undefined) {
       throw new TlsError('an authority (CA certificate) is needed to check clients');

@@ -1,5 +1,6 @@
 // Serves clients: gives each a session, and sends their commands to the cluster.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { MemoryBudget, type Random, seededRandom } from '@slotmesh/machine';
 import { ReplyWriter } from '@slotmesh/resp';
 import { refuseClient } from '../clients/refuse-client.ts';
@@ -26,6 +27,15 @@ import { PrefixedKeys } from '../single-shard/prefixed-keys.ts';
 import { Accounts } from '../users/accounts.ts';
 import type { ProxyCore, ProxyCoreOptions, ProxyReport } from './proxy-core.ts';
 
+const RULES: OptionRules<ProxyCoreOptions> = {
+  host: option.object,
+  settings: option.object,
+  log: option.object,
+  peers: option.object,
+  nodeId: option.text,
+  memoryBudgetBytes: option.amount,
+};
+
 /** Clients that have vanished without a word are noticed after this time and some more. The default of Redis. */
 const KEEP_ALIVE_MS = 300_000;
 /** How long clients may take to read their last replies when the worker stops. */
@@ -34,7 +44,7 @@ const NODE_ID_BYTES = 20;
 
 /** Makes a proxy. It does nothing before {@link ProxyCore.start}. */
 export function createProxyCore(options: ProxyCoreOptions): ProxyCore {
-  return new Worker(options);
+  return new Worker(readOptions(RULES, options));
 }
 
 class Worker implements SessionHost, ProxyCore {

@@ -1,8 +1,35 @@
 // The replication machine, with the shorter handshake of fbea207.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { EffectSink, Millis } from '@slotmesh/machine';
-import type { ReplicationEffect, ReplicationInput } from '../contract.ts';
+import type { ReplicationEffect, ReplicationInput, ReplicationOptions } from '../contract.ts';
+import { DEFAULT_REPLICATION_OPTIONS } from '../limits.ts';
 import { Replication, type ReplicationParts } from '../replication.ts';
+
+const RULES: OptionRules<ReplicationOptions> = {
+  stampId: option.callback,
+  logBuffers: option.object,
+  extensions: option.object,
+  replicaModules: option.object,
+  backlogBytes: option.amount,
+  backlogTtlMs: option.amount,
+  timeoutMs: option.amount,
+  pingPeriodMs: option.amount,
+  disklessSyncDelayMs: option.amount,
+  disklessSyncReplicasMax: option.amount,
+  outputHardBytesMax: option.amount,
+  outputSoftBytesMax: option.amount,
+  outputSoftMs: option.amount,
+  goodReplicaLagMs: option.amount,
+  reconnectMs: option.amount,
+  announcePort: option.amount,
+  disklessSync: option.flag,
+  disklessLoad: option.flag,
+  user: option.text,
+  password: option.text,
+  announceHost: option.text,
+  announceNodeId: option.text,
+};
 
 /** @deprecated Use `Replication.countAcked` and `Replication.requestAcks`. */
 export type WaitEnd = 'acked' | 'timeout' | 'demoted';
@@ -21,7 +48,7 @@ const adapters = new WeakMap<Replication, Adapter>();
 /** The replication machine. Time never goes back from one call to the next. */
 export class PublicReplication extends Replication {
   constructor(parts: ReplicationParts) {
-    super(parts);
+    super({ ...parts, options: readOptions(RULES, parts.options, DEFAULT_REPLICATION_OPTIONS) });
     adapters.set(this, { handshakeLink: 0 });
   }
 

@@ -19,6 +19,7 @@
 // Inputs are methods and effects are calls, because objects for them would be allocated for each command.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { concatBytes } from '@slotmesh/resp/internal';
 import { ReplyMerger } from '../commands/reply-merger.ts';
@@ -125,6 +126,14 @@ export interface RouterOptions {
   readonly aloneBytesMin?: number;
 }
 
+const RULES: OptionRules<RouterOptions> = {
+  table: option.object,
+  retries: option.object,
+  reads: option.oneOf(['primary', 'preferReplica', 'roundRobin', 'nearest']),
+  zone: option.text,
+  aloneBytesMin: option.amount,
+};
+
 /** Sends the commands of many clients. See the README for the order that it keeps. */
 export class RequestRouter {
   readonly #table: SlotTable;
@@ -137,16 +146,14 @@ export class RequestRouter {
   /** Lanes that wait before they send a request again. */
   readonly #alarms: Alarms<Lane> = new Alarms();
 
-  constructor(
-    {
+  constructor(options: RouterOptions, effects: RouterEffects) {
+    const {
       table,
       retries,
       reads = 'primary',
       zone = '',
       aloneBytesMin = Number.POSITIVE_INFINITY,
-    }: RouterOptions,
-    effects: RouterEffects,
-  ) {
+    } = readOptions(RULES, options);
     this.#table = table;
     this.#retries = retries;
     this.#reads = reads;

@@ -6,6 +6,7 @@
 //   cannot undo a failover.
 // - Refreshes that follow each other have growing distances, so a cluster in trouble is not flooded with questions.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import {
   type EffectSink,
   type Millis,
@@ -20,6 +21,13 @@ import { addressOf, type NodeAddress } from './cluster-view.ts';
 import { KnownNodes } from './known-nodes.ts';
 import { NodeReport, ofMembers, omissionsOf, rankedViews } from './node-report.ts';
 import type { SlotTable } from './slot-table.ts';
+
+const RULES: OptionRules<Pick<RefresherOptions, 'table' | 'seeds' | 'random' | 'tls'>> = {
+  table: option.object,
+  seeds: option.object,
+  random: option.object,
+  tls: option.flag,
+};
 
 /** While answers are missing, the number of asked nodes doubles this often in one timeout. */
 const WIDENINGS = 4;
@@ -112,6 +120,7 @@ export class SlotRefresher implements StateMachine<RefresherInput, RefresherEffe
 
   /** @throws RouterError `INVALID_NUMBER` */
   constructor(options: RefresherOptions) {
+    readOptions(RULES, options);
     this.#options = {
       ...options,
       nodesAsked: checkNumber('nodesAsked', options.nodesAsked ?? 3, 1),

@@ -2,7 +2,7 @@
 // Replicas and the append-only file get the keys of each chunk as a small RDB file. It stands alone, so they may begin a copy of their own at any time.
 
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
-import { ArenaFullError, ValueKind } from '@slotmesh/keyspace';
+import { ValueKind } from '@slotmesh/keyspace';
 import { type RdbEntryHead, RdbError, type RdbEvent, RdbReader } from '@slotmesh/rdb';
 import { RdbExcerpts } from '@slotmesh/rdb/internal';
 import { latin1 } from '../../../bytes/bytes.ts';
@@ -11,6 +11,7 @@ import { DATABASE_FULL } from '../../../data/errors.ts';
 import { DatasetError, keyRefusal, refuseModuleData } from '../../../dataset/errors.ts';
 import { DATASET_LIMITS } from '../../../dataset/limits.ts';
 import { FileEntries } from '../../../dataset/loader.ts';
+import { isArenaFull } from '../../../engine/capacity.ts';
 import type { ServerState } from '../../../engine/server-state.ts';
 import type { ImportTransfer } from '../../../services/import-state.ts';
 import { ANY_DATABASE } from '../../../services/propagation/change-feed.ts';
@@ -59,7 +60,7 @@ export class SnapshotImport implements ImportTransfer {
         for (let event = reader.next(); event !== null; event = reader.next()) this.#take(event);
       } while (reader.isPaused);
     } catch (error) {
-      if (error instanceof ArenaFullError) throw failure(DATABASE_FULL);
+      if (isArenaFull(error)) throw failure(DATABASE_FULL);
       throw error instanceof RdbError || error instanceof DatasetError
         ? failure(error.message)
         : error;
