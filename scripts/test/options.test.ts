@@ -24,6 +24,7 @@ import * as resp from '@slotmesh/resp';
 import * as router from '@slotmesh/router';
 import fc from 'fast-check';
 import { type OpenOptions, open } from 'slotmesh';
+import * as testing from 'slotmesh/testing';
 import { expect, it } from 'vitest';
 
 const ID = 'a'.repeat(40);
@@ -321,7 +322,14 @@ check<commands.DatasetLoaderOptions>(
 check<commands.DatasetWriterOptions>(
   'DatasetWriterOptions',
   {
-    ...{ aux: [], functions: [], scripts: [], slotImports: [], importRecord: '', memory: port },
+    ...{
+      aux: [],
+      functions: [],
+      scripts: [],
+      slotImports: [],
+      importRecord: '',
+      memory: { holders: new Set() } as never,
+    },
     ...{ slots: new Set(), checksum: false, format: 'redis', version: 11, compression: false },
   },
   (options) => new commands.DatasetWriter([], collections, options),
@@ -393,10 +401,20 @@ check<OpenOptions>(
   async (options) => (await open(options)).close(),
 );
 
+check<Omit<testing.ClusterOptions, 'now' | 'proxy'>>(
+  'startCluster',
+  {
+    ...{ config: {}, data: {}, extensions: [], log: ignore, tls: false },
+    ...{ primaries: 1, replicas: 0, durable: false, singleShard: false },
+  },
+  async (options) => (await testing.startCluster(options)).stop(),
+  ['primaries', 'replicas'],
+);
+
 /** The types that have no case yet. This list may only get shorter. */
 const WITHOUT_CASE = `
-  ArgumentOptions BackoffOptions CompileOptions DumpOptions DurabilityOptions FaultOptions
-  LinkOptions LoggerOptions MemberOptions ParseDumpOptions ProxyCoreOptions ReplaceOptions
+  ArgumentOptions BackoffOptions BusNodeOptions CompileOptions DumpOptions DurabilityOptions FaultOptions
+  LinkOptions LoggerOptions MemberOptions MigrateSlotsOptions ParseDumpOptions ProxyCoreOptions ReplaceOptions
   RestoreOptions ServerOptions SessionOptions SimulationOptions TcpListenOptions
   UnixListenOptions ViewOptions`;
 

@@ -341,7 +341,8 @@ test('a database that is full is an error, in place of whatever was written befo
   const node = new TestNode();
   const client = node.connect();
   node.keyspace.databases[0].setString = () => {
-    throw new ArenaFullError();
+    // As another copy of the package throws it: the same fields, but not our class.
+    throw Object.assign(new Error(), new ArenaFullError());
   };
   client.run('APPEND', 'a', '1');
   expect(client.run('SET', 'a', '1', 'GET')).toBe('-OOM this database cannot hold more data\r\n');
