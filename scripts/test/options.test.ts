@@ -378,12 +378,12 @@ check<memory.MemoryClusterOptions>(
 check<memory.MemoryProxyOptions>(
   'MemoryProxyOptions',
   { port: 1, settings: {}, memoryBudgetBytes: Infinity, log: ignore },
-  (options) => cluster.startProxy(options).core.settings,
+  (options) => Reflect.get(cluster.startProxy(options).core, 'settings'),
 );
 it('gives the settings of a proxy in memory their defaults', () => {
   const settings = { cluster: undefined, password: undefined } as never;
-  expect(cluster.startProxy({ settings }).core.settings).toEqual(
-    cluster.startProxy().core.settings,
+  expect(Reflect.get(cluster.startProxy({ settings }).core, 'settings')).toEqual(
+    Reflect.get(cluster.startProxy().core, 'settings'),
   );
 });
 check<observer.ObserverOptions>(
