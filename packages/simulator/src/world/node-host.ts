@@ -78,6 +78,28 @@ export interface NodeFilesParts {
   readonly saved: (bytes: Uint8Array) => void;
 }
 
+/** A real folder has the RDB file beside the others, so a rename has to work across the disks. */
+class NodeFolders extends DiskFolders {
+  readonly #dataDisk: NodeDisk;
+
+  constructor({ appendDisk, dataDisk, time }: NodeFilesParts) {
+    super(appendDisk, time);
+    this.#dataDisk = dataDisk;
+  }
+
+  override move(from: string, to: string, done: (failure: FileFailure | null) => void): void {
+    const content = from === DATA_FILE ? this.#dataDisk.read(from) : null;
+    if (content === null) {
+      super.move(from, to, done);
+      return;
+    }
+    this.replace(to, content, (failure) => {
+      if (failure === null) this.#dataDisk.files.put(from, null);
+      done(failure);
+    });
+  }
+}
+
 /** nodes.conf has a disk of its own, which faults strike. The RDB file is on a second one, and all other files are on a third. */
 export class NodeFiles extends MemoryFiles {
   override readonly folders: DiskFolders;
@@ -86,7 +108,7 @@ export class NodeFiles extends MemoryFiles {
   constructor(parts: NodeFilesParts) {
     super(newDisk(), parts.time);
     this.#parts = parts;
-    this.folders = new DiskFolders(parts.appendDisk, parts.time);
+    this.folders = new NodeFolders(parts);
   }
 
   /** Null for the third disk. */

@@ -166,8 +166,10 @@ export class AppendOnly implements AppendOnlyPort {
 
   /** For an RDB file that is saved now: see `later-save.ts`. */
   rdbFields(keyCount: number): AuxField[] {
-    const { host, config } = this.#parts;
-    if (this.feed.appender?.isListed || host.files.folders === undefined) return [];
+    const { host, config, isReplica } = this.#parts;
+    // A replica that waits for a new base has only its primary's data.
+    const isAppending = this.isOn && (this.feed.appender?.isListed || isReplica());
+    if (isAppending || host.files.folders === undefined) return [];
     return laterSaveFields(new Folder(host.files, config), keyCount);
   }
 
