@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 774_000_015,
+    settings: { judge: 'clients' },
+    what: 'C2: a slot moved there and back, and a cut delayed the first claim beyond a node timeout',
+  },
+  {
     seed: 771_000_075,
     settings: { judge: 'durable' },
     what: 'Q8: the power failed while a start appended two seals to a closed file, which then looked damaged',

@@ -15,7 +15,7 @@ import { buildHeader, isSaneEpoch } from '../messages/header.ts';
 import type { GossipContext } from '../state/context.ts';
 import { addDispute, isFirstContactPending } from './disputed-slots.ts';
 import { isReleased } from './released-imports.ts';
-import { defendSlots } from './slot-defence.ts';
+import { defendSlots, mayPredateImport } from './slot-defence.ts';
 
 /**
  * Handles the slots in a message: takes them over if they are newer than the table, and answers
@@ -84,7 +84,7 @@ function takeClaim(context: GossipContext, claimant: NodeIndex, header: BusHeade
   applyClaim(context, claimant, configEpoch, slots);
   if (topology.revision !== revision) return;
   // A claim on a recent import may only have been put off: see slot-defence.ts.
-  if (context.nowMs <= (context.recentImports?.untilMs ?? 0)) return;
+  if (mayPredateImport(context, claimant)) return;
   const { relinquishedSlots: relinquished } = topology;
   settledClaims.set(claimant, { slots, configEpoch, revision, relinquished });
 }

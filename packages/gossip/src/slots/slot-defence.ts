@@ -24,7 +24,8 @@
 //
 // For a node timeout after the import, only the second condition is needed, once for each claimant.
 // Until it holds, D ignores the claim. D's own long work does not count, because D cannot announce
-// the import meanwhile.
+// the import meanwhile. A cut can delay the claim for longer. So the same holds later for a claimant
+// that has not shown yet that it knows D's slots, unless a node of D's shard may have replaced D.
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
@@ -103,13 +104,31 @@ export function defendSlots(
 }
 
 function areJustImported(
-  { topology, recentImports: recent, nowMs }: GossipContext,
+  context: GossipContext,
   claimant: NodeIndex,
   slots: readonly number[],
 ): boolean {
-  if (recent === null || nowMs > recent.untilMs || recent.outbid.has(claimant)) return false;
+  const { topology, recentImports: recent } = context;
+  if (recent === null || !mayPredateImport(context, claimant)) return false;
+  if (recent.outbid.has(claimant)) return false;
   if (isOfSameShard(topology, topology.self, claimant)) return false;
   return slots.every((slot) => recent.slots.has(slot) && !topology.migratingSlots.has(slot));
+}
+
+/** Whether a claim of this member may be older than this node's last import. */
+export function mayPredateImport(context: GossipContext, claimant: NodeIndex): boolean {
+  const { topology, options, recentImports, nowMs } = context;
+  if (recentImports === null) return false;
+  if (nowMs <= recentImports.untilMs) return true;
+  if (topology.hasStatus(claimant, StatusBit.acceptsSlots)) return false;
+  const { self } = topology;
+  const follows = (node: NodeIndex): boolean =>
+    topology.primaryOf(node) === self &&
+    !topology.isPfail(node) &&
+    nowMs - topology.pongReceivedMs(node) < options.nodeTimeoutMs;
+  return [...topology.nodes()].every(
+    (node) => node === self || !isOfSameShard(topology, self, node) || follows(node),
+  );
 }
 
 /** Whether the claimant may have missed what a majority knows of this node. */
