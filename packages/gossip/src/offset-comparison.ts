@@ -12,7 +12,7 @@
 import { NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { sendPing } from './links/ping.ts';
 import type { GossipContext } from './state/context.ts';
-import { hasElectableReplica, restartEndMs, stepDown } from './step-down.ts';
+import { type CopyFacts, hasElectableReplica, restartEndMs, stepDown } from './step-down.ts';
 
 /** Starts the comparison. It ends at `untilMs` at the latest. A replica has to exceed `offset`; default: this node's. */
 export function compareOffsets(context: GossipContext, untilMs: number, offset?: number): void {
@@ -44,7 +44,8 @@ export function watchComparison(context: GossipContext): void {
 
 /** Whether the offset of a replica is needed and may still arrive. Its FAIL in nodes.conf may be stale, so only its silence counts. */
 function isAwaited(context: GossipContext, replica: NodeIndex): boolean {
-  const { topology, options, facts, nowMs } = context;
+  const { topology, options, nowMs } = context;
+  const facts: GossipContext['facts'] & CopyFacts = context.facts;
   const { self } = topology;
   const isKnown = topology.primaryOf(replica) === self;
   const isOfShard = topology.shardIdOf(replica) === topology.shardIdOf(self);
@@ -52,6 +53,8 @@ function isAwaited(context: GossipContext, replica: NodeIndex): boolean {
   if (topology.hasStatus(replica, StatusBit.noFailover)) return false;
   const pingSentMs = topology.pingSentMs(replica);
   const isSilent = pingSentMs !== 0 && nowMs - pingSentMs > options.nodeTimeoutMs;
+  // A replica can offer its copy on the data port before its bus answers again.
+  if (isSilent && (facts.compareCopy?.(replica) ?? 0) > 0) return facts.yieldsTo?.(replica) ?? true;
   const isUnknown = !isKnown || topology.offsetOf(replica) === 0;
   return !isSilent && (facts.awaitsOffsetOf?.(replica) ?? isUnknown);
 }

@@ -16,7 +16,7 @@ import type { GossipContext } from './state/context.ts';
 import type { GossipFacts } from './state/contract.ts';
 
 /** See `CompleteFacts` of failover. */
-interface CopyFacts {
+export interface CopyFacts {
   compareCopy?(node: NodeIndex): number | null;
 }
 

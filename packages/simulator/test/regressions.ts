@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 774_000_046,
+    settings: { judge: 'disk' },
+    what: 'P9: a primary stopped waiting for a replica that was silent on the bus, but had offered a better copy',
+  },
+  {
     seed: 774_000_015,
     settings: { judge: 'clients' },
     what: 'C2: a slot moved there and back, and a cut delayed the first claim beyond a node timeout',
