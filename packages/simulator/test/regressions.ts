@@ -208,6 +208,16 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 773_000_058,
+    settings: { join: true },
+    what: 'F4: a replaced primary without a lease took the witness key alone',
+  },
+  {
+    seed: 773_000_116,
+    settings: { judge: 'nodes' },
+    what: 'C4: a replica confirmed a write, lacked the GETACK behind it, and was killed',
+  },
+  {
     seed: 152_000_072,
     settings: { judge: 'durable', configured: true },
     what: 'N12: under full coverage, one broken link between the only two primaries stops both',

@@ -481,7 +481,10 @@ function isReplacedAt(world: World, { topology }: SimNode, slot: number): boolea
   });
 }
 
-/** The node may have the changes from a snapshot of a later history that continues none. */
+/**
+ * The node may have the changes from a snapshot of a later history that continues none, or lack only what follows them in the stream.
+ * Its process may have ended since its answer.
+ */
 function hasAll(node: SimNode, changes: readonly Change[]): boolean {
-  return node.isUp && changes.every((change) => hasHappened(node, change));
+  return (node.isUp || changes.length > 0) && changes.every((change) => hasHappened(node, change));
 }

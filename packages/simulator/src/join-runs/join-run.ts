@@ -3,7 +3,7 @@
 import { keyForSlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { type Connect, clientMachine, keepAlive } from '../applications/proxy.ts';
 import { countUp } from '../collections.ts';
-import { machineOf, primaryOf, replicasOf } from '../durable-writes/shards.ts';
+import { claimants, machineOf, primaryOf, replicasOf } from '../durable-writes/shards.ts';
 import { Traffic } from '../durable-writes/traffic.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import type { Phases } from '../phases.ts';
@@ -110,7 +110,8 @@ export class JoinRun {
 
   #witness(slot: number): void {
     const primary = primaryOf(this.#world, slot);
-    if (primary === undefined) return;
+    // A primary that has been replaced has no replicas, but is not its whole shard.
+    if (primary === undefined || claimants(this.#world, slot).length > 1) return;
     const { length } = replicasOf({ nodes: this.#pods.all }, primary);
     const line = this.#connect(primary.place);
     const commands = [
