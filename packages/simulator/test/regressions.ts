@@ -208,6 +208,11 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 774_000_172,
+    settings: { judge: 'nodes' },
+    what: 'C3: forgotten replicas were promoted, lost against their former primaries, and saved their writes',
+  },
+  {
     seed: 773_000_058,
     settings: { join: true },
     what: 'F4: a replaced primary without a lease took the witness key alone',
