@@ -201,6 +201,7 @@ export class Server implements ServerParts {
     this.#upkeep = new KeyUpkeep({
       ...runtime,
       keyspace: this.keyspace,
+      whileExpiring: (cycle) => this.replication.position.whileExpiring(cycle),
       expires: () => this.processor.dataset.expiresKeys,
       expired: (tookMs) => this.processor.noteLatency('expire-cycle', tookMs),
       evict: () => this.processor.dataset.evictKeys(),

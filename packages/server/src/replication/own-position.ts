@@ -17,6 +17,9 @@ export class OwnPosition {
   readonly #owner: PositionOwner;
   /** The changes of the keyspace that the position accounts for. Null until the first data are loaded. */
   #countedChanges: number | null = null;
+  /** The changes that expired hash fields have made. */
+  #fieldChanges = 0;
+  #isExpiring = false;
 
   constructor(parts: NodeReplicationParts, owner: PositionOwner) {
     this.#parts = parts;
@@ -38,9 +41,26 @@ export class OwnPosition {
 
   /** Whether a command of this primary is a write. An expiry is none, nor is what it cleans up while it serves no client. */
   counts(args: Arguments): boolean {
-    if (!isWrite(args)) return false;
+    if (this.#isExpiring || !isWrite(args)) return false;
     const isExpiry = !this.#takeChanges() && (isWord(args, 0, 'DEL') || isWord(args, 0, 'UNLINK'));
     return !isExpiry && !this.#parts.withholdsData();
+  }
+
+  /** Runs the expiry cycle. The keyspace counts expired keys apart, but not expired fields. */
+  whileExpiring(cycle: () => number): number {
+    const before = this.#keyChanges;
+    this.#isExpiring = true;
+    try {
+      return cycle();
+    } finally {
+      this.#isExpiring = false;
+      this.#fieldChanges += this.#keyChanges - before;
+    }
+  }
+
+  get #keyChanges(): number {
+    const { changeCount, expiredCount } = this.#parts.keyspace;
+    return changeCount - expiredCount;
   }
 
   /** To be called before the position can reach another node or a file. */
@@ -70,9 +90,8 @@ export class OwnPosition {
 
   /** Whether keys or libraries have changed since the last call, except by expiry. */
   #takeChanges(): boolean {
-    const { changeCount, expiredCount } = this.#parts.keyspace;
     const counted = this.#countedChanges;
-    this.#countedChanges = changeCount - expiredCount + this.#parts.libraryChanges();
+    this.#countedChanges = this.#keyChanges - this.#fieldChanges + this.#parts.libraryChanges();
     return this.#countedChanges !== counted;
   }
 }

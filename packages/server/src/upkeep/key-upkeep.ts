@@ -33,6 +33,8 @@ export interface KeyUpkeepParts {
   readonly guard: Guard;
   /** Whether expired keys may be deleted now. */
   readonly expires: () => boolean;
+  /** See `OwnPosition`. */
+  readonly whileExpiring?: (cycle: () => number) => number;
   /** A slice has deleted expired keys. */
   readonly expired: (tookMs: number) => void;
   /** Evicts some keys if there are too many; true if there is more to do. */
@@ -79,7 +81,8 @@ export class KeyUpkeep {
     const { time, keyspace, expires, evict, deleteLeavingKeys } = this.#parts;
     let left = KEYS_PER_SLICE;
     // In this order, because deleted keys leave memory to give back, and that leaves holes.
-    if (expires()) left -= this.#expire(left);
+    const expire = (): number => this.#expire(KEYS_PER_SLICE);
+    if (expires()) left -= this.#parts.whileExpiring?.(expire) ?? expire();
     if (left > 0) left -= deleteLeavingKeys(left);
     const isEvicting = left > 0 && evict();
     // These two do not wait for a free slice: keys may expire without end.

@@ -351,6 +351,17 @@ it('a start syncs its opening seal alone, so that a power failure cannot make a 
   expect(text().slice(before.length)).toMatch(/^#[^\n]*\n$/);
 });
 
+it('the expiry of a hash field is no write', () => {
+  const shard = new Shard(MODES.always);
+  const lastWrite = () => shard.nodes[0].server.replication.position.current.lastWrite;
+  shard.ask(0, 'HSETEX h PX 500 FIELDS 1 f v');
+  const before = lastWrite();
+  shard.until(() => String(shard.ask(0, 'INFO stats')).includes('expired_fields:1'));
+  expect(lastWrite()).toBe(before);
+  shard.ask(0, 'DEL b');
+  expect(lastWrite()).toBeGreaterThan(before);
+});
+
 it('a replica that moves to another shard saves nothing', () => {
   const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
   expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');
