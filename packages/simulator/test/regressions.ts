@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 774_000_174,
+    settings: { judge: 'disk' },
+    what: 'V1: an elected replica with older files took the expiry of hash fields for a write',
+  },
+  {
     seed: 774_000_046,
     settings: { judge: 'disk' },
     what: 'P9: a primary stopped waiting for a replica that was silent on the bus, but had offered a better copy',
@@ -207,6 +212,11 @@ const BUGS: readonly Regression[] = [
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
+  {
+    seed: 773_000_234,
+    settings: { judge: 'durable' },
+    what: 'N11: the drill began while the resignation of a primary with a full disk still counted',
+  },
   {
     seed: 774_000_172,
     settings: { judge: 'nodes' },

@@ -56,6 +56,8 @@ const PATIENCE_MS = 20_000;
 const SCRIPT_GAP_MS = 200;
 /** A leader spreads its keepers at its next beat after a machine has returned. */
 const SPREAD_MS = 500;
+/** Longer than the resignation of a primary counts. */
+const ELECTION_MS = 1000;
 
 export class DurableRun {
   readonly #world: ClusterWorld;
@@ -310,6 +312,14 @@ export class DurableRun {
     yield rest;
     if (world.options.machines) {
       yield slowest(world.options, SPREAD_MS);
+      yield rest;
+    }
+    // An election that an earlier fault has begun may still succeed.
+    const isDeciding = world
+      .liveNodes()
+      .some((node) => !isPrimary(node) && machineOf(node).needsTicks);
+    if (isDeciding) {
+      yield ELECTION_MS;
       yield rest;
     }
     const primary = primaryOf(world, slot) as SimNode;
