@@ -29,10 +29,11 @@ import {
 import { ordealOf } from './liveness/ordeals.ts';
 import { disagreement } from './liveness/quiescence.ts';
 import { changed, hasNothing, hasOrphanedKeys, stateOf, unsavedTable } from './liveness/restart.ts';
-import { order } from './operators/operator.ts';
+import { meetCommand, order } from './operators/operator.ts';
 import { adopt, bringForward, repair } from './operators/repair.ts';
 import { closeSlots } from './operators/resharding.ts';
 import type { Story } from './story.ts';
+import { knows } from './tables.ts';
 import { publishEverywhere } from './workloads.ts';
 import { ClusterWorld } from './world/cluster-world.ts';
 import { type End, NODES_FILE, type SimNode } from './world/contract.ts';
@@ -278,6 +279,11 @@ export class Phases {
     world.note('ordeal', ordeal.name);
     yield* ordeal.run(world, dice);
     for (const node of world.nodes) node.start();
+    // A node that all others have forgotten needs a MEET.
+    for (const node of world.nodes) {
+      const others = world.nodes.filter((other) => other !== node);
+      if (!others.some((other) => knows(other, node))) others[0].execute(meetCommand(node));
+    }
     yield this.agreement('L8', convergenceBoundMs(world.options));
     yield* this.#replicas();
   }

@@ -213,6 +213,16 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 773_000_302,
+    settings: { judge: 'nodes' },
+    what: 'L8: all nodes had forgotten a dead primary on purpose, and it got no MEET',
+  },
+  {
+    seed: 773_000_288,
+    settings: { judge: 'durable' },
+    what: 'C5: the drill of clones relied on durable writes, which an operator had turned off',
+  },
+  {
     seed: 773_000_234,
     settings: { judge: 'durable' },
     what: 'N11: the drill began while the resignation of a primary with a full disk still counted',

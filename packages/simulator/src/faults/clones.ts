@@ -135,8 +135,8 @@ class CloneDrill {
       original.stop('killed', dice);
       return;
     }
-    // Only durable writes promise that a node waits for the copies that it cannot reach.
-    const others = world.options.durable ? this.shard.filter((node) => node !== clone) : [];
+    // Only durable writes promise that a node waits for the copies that it cannot reach. An operator may have turned them off.
+    const others = this.shard[0]?.holdsReplies ? this.shard.filter((node) => node !== clone) : [];
     world.note(
       'drill',
       `${original.index} returns after its clone, and before ${namesOf(others) || 'no others'}`,
