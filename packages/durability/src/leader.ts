@@ -223,13 +223,20 @@ export class Leader {
     if (record.formerKeepers.length > 0) return { formerKeepers: [] };
     const step = this.moves.takeChange(record);
     if (step !== null) return step;
-    if (record !== this.#wellKept) {
+    if (record !== this.#wellKept && !this.#awaitsDrop(record)) {
       const keepers = chooseKeepers(this.#context.facts, members, record.keepers);
       if (differ(keepers, record.keepers)) return { keepers, formerKeepers: record.keepers };
       this.#wellKept = record;
     }
     if (record.phase !== 'starting' || this.#missing(record).length > 0) return null;
     return { phase: 'on' };
+  }
+
+  /** A lost member is dropped as soon as a slow one answers. Clients wait for that, so no change of the keepers may get before it. */
+  #awaitsDrop(record: ShardRecord): boolean {
+    const late = this.#replicasOf(record).filter((member) => this.followers.isLate(member));
+    const lost = late.filter(({ node }) => this.#context.electionFacts.lossOf(node) !== null);
+    return lost.length > 0 && lost.length < late.length;
   }
 
   /** Late members stay as far as the minimum needs them. The shard stalls until they are back, or other replicas have joined. */

@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 774_000_340,
+    settings: { judge: 'durable' },
+    what: 'N5: on slow disks a new leader changed its keepers before it dropped the dead member',
+  },
+  {
     seed: 774_000_174,
     settings: { judge: 'disk' },
     what: 'V1: an elected replica with older files took the expiry of hash fields for a write',
