@@ -108,6 +108,25 @@ describe('the comparison', () => {
     expect(compareCopies(position, copy('A90 w50')).relation).toBe('same');
   });
 
+  it('recognizes a replica of a recent history without writes, although the line is full', () => {
+    let position = copy('A60 w50');
+    let count = 0;
+    const fork = (more) => {
+      position = {
+        ...position,
+        id: String(count++).padStart(40, '0'),
+        line: lineAfter(position, 0),
+        ...more,
+      };
+    };
+    for (let offset = 61; offset < 80; offset++) fork({ offset, lastWrite: offset });
+    fork({ offset: 90 });
+    // It takes the deletion of an expired key for a write.
+    const replica = { ...position, lastWrite: 85 };
+    for (let i = 0; i < 3; i++) fork({});
+    expect(compareCopies(position, replica).relation).toBe('same');
+  });
+
   it.each(['', 'x', `${IDS.A}/5/6/`, `${IDS.A}/9999999999999999/1/`, `${IDS.A}/5/5/${IDS.B}`])(
     'takes "%s" for no position',
     (text) => expect(parsePosition(text)).toBeNull(),

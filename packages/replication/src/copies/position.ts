@@ -81,9 +81,9 @@ export function historyOfLastWrite(copy: CopyPosition): string {
 export function lineAfter(copy: CopyPosition, db: number): string {
   const forks = historiesOf(copy);
   if (forks.length > FORKS_MAX) {
-    // Restarts without writes must not displace the histories that have some.
+    // Restarts without writes must not displace the histories that have some. But replicas may be in the latest ones.
     const idle = forks.findLastIndex(({ offset }) => offset >= copy.lastWrite) - 1;
-    forks.splice(idle > 0 ? idle : FORKS_MAX, 1);
+    forks.splice(idle > FORKS_MAX / 2 ? idle : FORKS_MAX, 1);
   }
   return forks.map((fork) => `${fork.id}-${fork.offset}-${fork.db ?? db}`).join('_');
 }
