@@ -279,8 +279,8 @@ export class Phases {
     world.note('ordeal', ordeal.name);
     yield* ordeal.run(world, dice);
     for (const node of world.nodes) node.start();
-    // A node that all others have forgotten needs a MEET.
-    for (const node of world.nodes) {
+    // A node that all others have forgotten on an operator's order needs a MEET.
+    for (const node of ordeal.name === 'forgotten' ? world.nodes : []) {
       const others = world.nodes.filter((other) => other !== node);
       if (!others.some((other) => knows(other, node))) others[0].execute(meetCommand(node));
     }

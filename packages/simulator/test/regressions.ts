@@ -233,11 +233,6 @@ const FALSE_ALARMS: readonly Regression[] = [
     what: 'N11: the drill began while the resignation of a primary with a full disk still counted',
   },
   {
-    seed: 774_000_172,
-    settings: { judge: 'nodes' },
-    what: 'C3: forgotten replicas were promoted, lost against their former primaries, and saved their writes',
-  },
-  {
     seed: 773_000_058,
     settings: { join: true },
     what: 'F4: a replaced primary without a lease took the witness key alone',

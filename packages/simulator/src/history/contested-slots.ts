@@ -19,7 +19,6 @@ export class ContestedSlots implements Observer {
   readonly #given = new Uint8Array(SLOT_COUNT);
   /** The config epochs that BUMPEPOCH gave to nodes. */
   readonly #bumped = new Map<SimNode, number>();
-  readonly #forgotten = new Set<string>();
   readonly #decided: (owner: SimNode, slots: SlotSet) => void;
   #contested = SlotSet.EMPTY;
   #agreed = SlotSet.EMPTY;
@@ -77,7 +76,6 @@ export class ContestedSlots implements Observer {
       this.#bumped.set(node, node.topology.configEpochOf(node.topology.self));
       this.#contest(node, Number.NEGATIVE_INFINITY);
     }
-    if (command.kind === 'forget') this.#forgotten.add(command.id);
     if (command.kind !== 'addSlots') return;
     this.add(command.slots.filter((slot) => this.#given[slot] === 1));
     for (const slot of command.slots) this.#given[slot] = 1;
@@ -86,11 +84,6 @@ export class ContestedSlots implements Observer {
   /** The winner of an election competes with an owner to which an operator gave an equal or greater epoch. */
   noticed(node: SimNode, notice: ClusterNotice): void {
     if (notice.kind === 'configEpochTaken') this.#contest(node, notice.configEpoch);
-    if (notice.kind !== 'slotsDefended') return;
-    // The rival was promoted by force, or an operator has made the cluster forget one of the two.
-    const rival = this.#world.nodes.find(({ id }) => id === notice.id);
-    const wasHidden = this.#forgotten.has(node.id) || this.#forgotten.has(notice.id);
-    this.add(ownSlots(node).intersection(wasHidden && rival ? ownSlots(rival) : this.forced));
   }
 
   /** Marks the slots that the node owns and that another node owns too, with a bumped epoch of at least `epoch`. */

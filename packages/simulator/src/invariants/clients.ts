@@ -483,8 +483,9 @@ function isReplacedAt(world: World, { topology }: SimNode, slot: number): boolea
 
 /**
  * The node may have the changes from a snapshot of a later history that continues none, or lack only what follows them in the stream.
- * Its process may have ended since its answer.
+ * Its process may have ended since its answer. Then only a key that it has is evidence.
  */
 function hasAll(node: SimNode, changes: readonly Change[]): boolean {
-  return (node.isUp || changes.length > 0) && changes.every((change) => hasHappened(node, change));
+  const addsKey = changes.some(({ kind }) => kind === 'add');
+  return (node.isUp || addsKey) && changes.every((change) => hasHappened(node, change));
 }
