@@ -21,7 +21,7 @@ import {
 import { loseAddressTo, onSearchAnswer, searchedOn } from './addresses/name-search.ts';
 import { noteClaim } from './addresses/relocation.ts';
 import { noteReachable, onFail, withdrawReports } from './failure.ts';
-import { countsForLease } from './lease/lease-answers.ts';
+import { claimsOwnedSlots, countsForLease } from './lease/lease-answers.ts';
 import { claimLink, comesFromNode, noteSupport } from './links/link-proof.ts';
 import { sendPing } from './links/ping.ts';
 import { askIfBack, noteQuestion } from './links/turns.ts';
@@ -297,7 +297,8 @@ function receivePing(
     receivePong(context, link, sender, message);
     return;
   }
-  sendPing(context, link, 'pong', undefined, sender === NO_NODE ? null : message.header);
+  const isNewcomer = sender === NO_NODE && !claimsOwnedSlots(context, message.header);
+  sendPing(context, link, 'pong', undefined, isNewcomer ? null : message.header);
   learnOwnHost(context, link, message.kind === 'meet', sender !== NO_NODE);
   if (sender === NO_NODE) {
     if (message.kind === 'meet') acceptMeet(context, link, message);

@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 774_000_172,
+    settings: { judge: 'nodes' },
+    what: 'C3: a forgotten replica had a lease after its promotion, beside the owner of its slots',
+  },
+  {
     seed: 774_000_340,
     settings: { judge: 'durable' },
     what: 'N5: on slow disks a new leader changed its keepers before it dropped the dead member',

@@ -49,6 +49,15 @@ export function answerMarks(
 }
 
 /**
+ * Whether an unknown node claims slots of a member. A forgotten replica does after its promotion. No member takes that claim, so with a
+ * lease the node would acknowledge writes beside the owner.
+ */
+export function claimsOwnedSlots({ topology }: GossipContext, asked: BusHeader): boolean {
+  if ((asked.messageFlags & MessageFlag.leaseAware) === 0) return false;
+  return [...topology.nodes()].some((owner) => topology.slotsOf(owner).intersects(asked.slots));
+}
+
+/**
  * Whether another primary has taken the slots of the asking one. The asking one does not know it
  * yet, for example after a pause, and would take writes until it hears it.
  */

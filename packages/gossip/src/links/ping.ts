@@ -76,8 +76,8 @@ function answerHeader(
   asked: BusHeader | null,
 ): BusHeader {
   const { topology, nowMs } = context;
-  // The PING came in a member's name on an unproven link. This voter does not remember the answer,
-  // so it must not extend the member's lease.
+  // The PING came in a member's name on an unproven link, or from an unknown node that claims a
+  // member's slots. This voter does not remember the answer, so it must not extend a lease.
   if (receiver === NO_NODE) {
     return buildHeader(context, asked === null ? 0 : MessageFlag.uncounted);
   }

@@ -164,3 +164,12 @@ describe('a primary keeps its clients', () => {
     expect(subscriber.isClosed).toBe(false);
   });
 });
+
+it('a forgotten replica takes no writes beside the owner after its promotion', () => {
+  const cluster = new DurableCluster({ replicas: 1, isOn: false });
+  for (const node of [0, 1, 2, 4, 5]) cluster.ask(node, `CLUSTER FORGET ${cluster.idOf(3)}`);
+  expect(cluster.ask(3, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+  cluster.advance(10_000);
+  expect(String(cluster.ask(3, 'SET b 1'))).toContain('CLUSTERDOWN');
+  expect(cluster.ask(0, 'SET b 1')).toBe('OK');
+});
