@@ -153,7 +153,7 @@ function testRelease({ commit, hasImport }: (typeof RELEASES)[number]): void {
       const givenUp = () =>
         servers
           .flatMap(({ directory }) => readdirSync(directory.path))
-          .filter((name) => name.includes('set-aside'));
+          .filter((name) => /set-aside|\.lost-/.test(name));
       // Only the crash may leave a write that no client has had confirmed.
       let ofCrash: string[] = [];
       for (const [i, server] of servers.entries()) {

@@ -79,15 +79,16 @@ function contentOf({ kind, count }: SavedFile): string {
 
 /** Commands come first. After a copy had brought a counter back, they would increment it a second time. */
 async function print(nodes: Nodes, files: readonly SavedFile[]): Promise<void> {
-  const distinct = [...new Map(files.map((file) => [file.name, file])).values()];
-  const commands = distinct
+  const commands = distinctOf(files)
     .filter(({ kind }) => kind === 'commands')
     .sort(
       (a, b) => Number(a.forkOffset) - Number(b.forkOffset) || Number(b.count) - Number(a.count),
     );
-  const copies = distinct
-    .filter(({ kind }) => kind !== 'commands')
-    .sort((a, b) => b.timeMs - a.timeMs);
+  // A copy that a node has kept beside its commands has no further lost writes.
+  const printed = new Set(files.filter(({ kind }) => kind === 'commands').map(lossOf));
+  const copies = distinctOf(files.filter((file) => !printed.has(lossOf(file)))).sort(
+    (a, b) => b.timeMs - a.timeMs,
+  );
   const script = new Script(write);
   const printer = new CommandPrinter(script);
   try {
@@ -113,6 +114,15 @@ async function print(nodes: Nodes, files: readonly SavedFile[]): Promise<void> {
       `commands such as FLUSHALL would destroy newer data, so ECHO stands for them: ${printer.withheldCount}`,
     );
   }
+}
+
+function distinctOf(files: readonly SavedFile[]): SavedFile[] {
+  return [...new Map(files.map((file) => [file.name, file])).values()];
+}
+
+/** The node, and the position of the last write in the file's name. */
+function lossOf({ node, name }: SavedFile): string {
+  return `${node.name} ${/.*\.(?:set-aside|lost)-(\d+-\w+)/.exec(name)?.[1] ?? name}`;
 }
 
 function failIn(file: SavedFile, error: Error): never {

@@ -37,7 +37,7 @@ function give(
   const reader = new AofReader(100);
   reader.push(bytes);
   while (reader.next() !== null) file.add(reader, reader.entryEnd);
-  const path = `${dumpPath(node)}.set-aside-${endOffset}-${id}.from-100.${file.count}-writes.aof`;
+  const path = `${dumpPath(node)}.lost-${endOffset}-${id}.from-100.${file.count}-writes.aof`;
   writeFileSync(path, file.end());
   return path;
 }
@@ -63,7 +63,7 @@ describe('in a cluster', () => {
   });
 
   it('deletes the chosen file, and fails while a node does not answer', async () => {
-    const name = 'dump.rdb.set-aside-121-aa.from-100.1-writes.aof';
+    const name = 'dump.rdb.lost-121-aa.from-100.1-writes.aof';
     expect(await lostWrites(nodes[1], '--delete', '--file', name)).toMatchObject({ code: 0 });
     await nodes[1].kill();
     const { code, stdout, stderr } = await lostWrites(nodes[0]);
@@ -163,6 +163,21 @@ it('brings the missing keys of a whole copy back, and changes no others', async 
   expect(await replay(node, stdout)).toMatchObject({ code: 0 });
   expect(await node.call('DEBUG', 'DIGEST')).toBe(digest);
   expect(await node.call('FCALL', 'f', 0)).toBe(7);
+});
+
+it('prints a copy that stands beside its commands only on request', async () => {
+  const node = await servers.start(slotmeshNode);
+  await replay(node, 'SET deleted 1\nSAVE');
+  give(node, 'aa', ['INCR b']);
+  copyFileSync(dumpPath(node), `${dumpPath(node)}.set-aside-121-aa.1-keys.rdb`);
+  expect((await lostWrites(node, '--print')).stdout).toMatch(/^(SELECT 0\n)?INCR b\n$/);
+  const chosen = await lostWrites(
+    node,
+    '--print',
+    '--file',
+    'dump.rdb.set-aside-121-aa.1-keys.rdb',
+  );
+  expect(chosen.stdout).toContain('SET deleted 1 NX');
 });
 
 describeWithRedis('beside Redis', () => {

@@ -1,13 +1,16 @@
 // The files of lost writes in `dir`. Their names say all that a list needs, so no file is opened for it:
 //
-//   dump.rdb.set-aside-OFFSET-ID.from-FORK.COUNT-writes.aof   the commands after the fork
+//   dump.rdb.lost-OFFSET-ID.from-FORK.COUNT-writes.aof        the commands after the fork
 //   dump.rdb.set-aside-OFFSET-ID.COUNT-keys.rdb               a whole copy
 //   dump.rdb.set-aside-OFFSET-ID                              a whole copy of release 0.5.0
+//
+// Programs for 0.5.0 load every `set-aside-*` as an RDB file, so commands have another name.
 
 import type { LostWritesFile } from '@slotmesh/commands/internal';
 import type { FolderEntry } from '../runtime/host.ts';
 
-const SUFFIX = /^-(\d+-\w{1,8})(?:\.from-(\d+)\.(\d+)-writes\.aof|\.(\d+)-keys\.rdb)?$/;
+const SUFFIX =
+  /^\.(?:set-aside|lost(?=.*\.aof$))-(\d+-\w{1,8})(?:\.from-(\d+)\.(\d+)-writes\.aof|\.(\d+)-keys\.rdb)?$/;
 /** What `auto` allows beside the files that it always keeps. */
 const AUTO_BYTES_MAX: number = 2 ** 30;
 
@@ -21,11 +24,11 @@ export interface KeptFile extends LostWritesFile {
   readonly position: string;
 }
 
-/** `stem` is `<dbfilename>.set-aside`. */
+/** `stem` is `dbfilename`. */
 export function fileName(stem: string, position: string, loss: Loss): string {
   return loss.kind === 'copy'
-    ? `${stem}-${position}.${loss.count}-keys.rdb`
-    : `${stem}-${position}.from-${loss.forkOffset}.${loss.count}-writes.aof`;
+    ? `${stem}.set-aside-${position}.${loss.count}-keys.rdb`
+    : `${stem}.lost-${position}.from-${loss.forkOffset}.${loss.count}-writes.aof`;
 }
 
 /** Null unless this is the name of such a file. No path is. */
@@ -50,7 +53,9 @@ export function beyondBound(files: readonly KeptFile[], bound: number | 'auto'):
   if (bound === 'auto') {
     const ours = files.filter(({ count }) => count !== null);
     const newestCopy = ours.findLast(({ forkOffset }) => forkOffset === null);
-    const older = ours.slice(0, -1).filter((file) => file !== newestCopy);
+    const older = ours.filter(
+      (file) => file !== newestCopy && file.position !== ours.at(-1)?.position,
+    );
     return beyondBound(older, AUTO_BYTES_MAX);
   }
   let bytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);

@@ -24,6 +24,7 @@ import {
 import { CANCELLED, fromStream, type GivenUp, pause, wholeCopy } from './sources.ts';
 
 const BOUND = 'slotmesh-lost-writes-max-size';
+const DRAFT = '.set-aside.tmp-';
 const SCRIPT_POLL_MS = 100;
 /** INFO notices after this time that an operator has moved files. */
 const LISTING_MS = 60_000;
@@ -69,7 +70,7 @@ export class LostWrites implements LostWritesPort {
   /** Removes half-written files, and those beyond the bound. To be called when the server has its locks. */
   start(): void {
     for (const { name } of this.#entriesOrNone()) {
-      if (!name.startsWith(`${this.#stem}.tmp-`)) continue;
+      if (!name.startsWith(`${this.#stem}${DRAFT}`)) continue;
       this.#remove(name, (failure) => {
         if (failure !== null) return;
         this.#parts.log.notice(`Removed ${name}: a process that is gone has left it half written`);
@@ -207,14 +208,42 @@ export class LostWrites implements LostWritesPort {
     if (known !== undefined) return yield* this.#adopt(known, given);
     const save = (source: (draft: Draft) => Steps<Loss | null>) =>
       this.#save(given, position, source);
-    if (yield* save((draft) => fromStream(given, draft, host.time))) return;
-    if (yield* save((draft) => fromAppendOnly(given, draft, host.files, config))) return;
+    const hasCommands =
+      (yield* save((draft) => fromStream(given, draft, host.time))) ||
+      (yield* save((draft) => fromAppendOnly(given, draft, host.files, config)));
+    if (hasCommands && !(given.wantsCopy && this.#last?.position === position)) return;
     while (processor().availability.isBusy) yield* pause(host.time, SCRIPT_POLL_MS);
+    if (hasCommands) return yield* this.#addCopy(position);
     const { databases, code } = processor().dataset;
     const isEmpty =
       databases.every(({ size }) => size === 0) && [...code.libraryCodes].length === 0;
     if (isEmpty && forkOffset === null && !given.slots) return;
     yield* save((draft) => wholeCopy(persistence, draft, host.time, given.slots));
+  }
+
+  /** The writes are saved already. So this copy counts as no loss, and must not displace them under a fixed bound. */
+  *#addCopy(position: string): Steps {
+    const { host, log, persistence } = this.#parts;
+    if (this.#bytesMax !== Number.POSITIVE_INFINITY) return;
+    const draft = this.#newDraft();
+    try {
+      const name = fileName(this.#stem, position, yield* wholeCopy(persistence, draft, host.time));
+      yield* draft.finish(this.#pathOf(name));
+      this.#listing = null;
+      log.notice(`The whole copy with these writes is in ${this.#pathOf(name)}`);
+      this.#applyBound(name);
+    } catch (error) {
+      if (error === CANCELLED) throw error;
+      log.warning(`Can't save the whole copy beside these writes: ${fileFailureText(error)}`);
+    } finally {
+      draft.discard();
+    }
+  }
+
+  #newDraft(): Draft {
+    const { host, runId } = this.#parts;
+    const path = this.#pathOf(`${this.#stem}${DRAFT}${runId.slice(0, 8)}-${this.#draftCount++}`);
+    return new Draft(host.files.folders, path, this.#bytesMax);
   }
 
   /** An earlier attempt has written the file, but may have ended before its name was durable. */
@@ -238,9 +267,7 @@ export class LostWrites implements LostWritesPort {
     position: string,
     source: (draft: Draft) => Steps<Loss | null>,
   ): Steps<boolean> {
-    const { host, runId } = this.#parts;
-    const path = this.#pathOf(`${this.#stem}.tmp-${runId.slice(0, 8)}-${this.#draftCount++}`);
-    const draft = new Draft(host.files.folders, path, this.#bytesMax);
+    const draft = this.#newDraft();
     try {
       const loss = yield* source(draft);
       if (loss === null) return false;
@@ -317,7 +344,7 @@ export class LostWrites implements LostWritesPort {
   // ---- the folder --------------------------------------------------------------------------------------------------
 
   get #stem(): string {
-    return `${this.#parts.config.text('dbfilename') || 'dump.rdb'}.set-aside`;
+    return this.#parts.config.text('dbfilename') || 'dump.rdb';
   }
 
   #pathOf(name: string): string {

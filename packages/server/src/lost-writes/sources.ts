@@ -28,6 +28,8 @@ export interface GivenUp {
   readonly stream: { readonly database: number; readonly chunks: readonly Uint8Array[] } | null;
   /** The node gives up the keys of these slots. Unless a script is paused, their snapshot opens at once. */
   readonly slots?: SlotSet;
+  /** The primary may have started from worse files. An operator may then want the whole copy back, so it is kept beside the commands. */
+  readonly wantsCopy?: boolean;
 }
 
 export function lineOf({ earlier = [], historyId, offset }: GivenUp): HistoryEnd[] {

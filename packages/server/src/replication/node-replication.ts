@@ -136,7 +136,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       lost: () => this.#replicas.endAll(),
     });
     this.position = new OwnPosition(parts, this);
-    this.rescue = new WriteRescue(parts);
+    this.rescue = new WriteRescue(parts, () => this.#machine.primaryAddress?.nodeId);
     this.#machine = this.#newMachine(null, false);
     this.feed = new Feed((database, args) => {
       this.#machine.appendCommand(database, args, this.position.counts(args));
@@ -195,6 +195,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.#machine = this.#newMachine(saved, startsAsReplica);
     this.#machine.membership = this.#membership;
     this.#machine.saveWritesBy(this.rescue.save);
+    this.rescue.sourceId = startsAsReplica ? null : '';
     this.position.begin();
     this.#awaitsPrimary = startsAsReplica;
     this.refresh();

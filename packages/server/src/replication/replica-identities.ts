@@ -9,7 +9,7 @@
 // A member that does not ask would also store all keys of a command in one slot. So it cannot follow a single shard.
 //
 // A node id has one connection, so that no process confirms writes for another. A second process is refused while the first one works,
-// unless the cluster knows the id at the address of the second.
+// unless the cluster knows the id at the address of the second. A connection that names no port is a tool, and no second process.
 
 import type { Session } from '@slotmesh/commands';
 import { type Arguments, latin1 } from '@slotmesh/resp';
@@ -121,7 +121,7 @@ export class ReplicaIdentities {
   /** Otherwise it closes the former connection of the node id. */
   #refuseIfSecond(session: Session): boolean {
     const second = this.#announcementOf(session.id);
-    if (second === undefined || second.nodeId === null) return false;
+    if (second === undefined || second.nodeId === null || second.listeningPort === 0) return false;
     for (const [holder, id] of this.#holders) {
       if (id !== second.nodeId || holder === session || !holder.isReplica) continue;
       const first = this.#announcementOf(holder.id);

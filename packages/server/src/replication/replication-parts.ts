@@ -35,7 +35,10 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   /** Grows with each change of the function libraries. */
   readonly libraryChanges: () => number;
   /** See `LostWrites.keep`. */
-  readonly keepWrites: (writes: GivenUp, done: (isKept: boolean) => void) => { cancel(): void };
+  readonly keepWrites: (
+    writes: GivenUp & { readonly wantsCopy: boolean },
+    done: (isKept: boolean) => void,
+  ) => { cancel(): void };
   /** The data are about to be deleted for those of the primary. */
   readonly dataReplaced: () => void;
   /** The data file, absolute. */

@@ -16,13 +16,17 @@ interface Attempt {
 export class WriteRescue {
   /** This node joins another shard, and the owners of its keys have them. Null: that is not known yet. */
   isLeavingShard: boolean | null = false;
+  /** The node whose stream this process had last. Empty: its own. Null: it has only loaded the files of a replica. */
+  sourceId: string | null = null;
   readonly #parts: NodeReplicationParts;
+  readonly #primaryId: () => string | undefined;
   #attempt: Attempt | null = null;
   /** The key of the last attempt that has failed. */
   #failedKey: string | null = null;
   #released = { historyId: '', untilMs: 0 };
 
-  constructor(parts: NodeReplicationParts) {
+  constructor(parts: NodeReplicationParts, primaryId: () => string | undefined) {
+    this.#primaryId = primaryId;
     this.#parts = parts;
   }
 
@@ -43,7 +47,9 @@ export class WriteRescue {
     this.#cancel();
     const attempt: Attempt = { key, outcome: 'saving' };
     this.#attempt = attempt;
-    const keeping = this.#parts.keepWrites(writes, (isKept) => {
+    const primaryId = this.#primaryId();
+    const wantsCopy = !!primaryId && (this.sourceId ?? primaryId) === primaryId;
+    const keeping = this.#parts.keepWrites({ ...writes, wantsCopy }, (isKept) => {
       attempt.outcome = isKept ? 'saved' : 'failed';
     });
     attempt.cancel = () => keeping.cancel();
@@ -73,6 +79,7 @@ export class WriteRescue {
 
   /** The data stay, or have been replaced. */
   end(): void {
+    this.sourceId = this.#primaryId() ?? '';
     this.#cancel();
     this.#failedKey = null;
     this.isLeavingShard = false;

@@ -53,7 +53,9 @@ class Cloned extends DurableCluster {
   }
 
   saved(node: number): string[] {
-    const files = [...this.nodes[node].disk.files].filter(([path]) => path.includes('.set-aside-'));
+    const files = [...this.nodes[node].disk.files].filter(([path]) =>
+      /\.(set-aside|lost)-/.test(path),
+    );
     return files.map(([, bytes]) => String(Buffer.from(bytes)));
   }
 

@@ -110,9 +110,6 @@ describe('a replica that does not ask whom it has reached', () => {
     expect(psync(machines, SECOND, known)).toMatch(REFUSAL);
     expect(psync(machines, SPARE, known)).toMatch(REFUSAL);
     expect(psync(machines, PRIMARY, announcing('f'.repeat(40)))).toMatch(REFUSAL);
-    // A node id has one connection.
-    machines.crash(REPLICA);
-    machines.time.advance(100);
     expect(psync(machines, PRIMARY, known)).toMatch(/^FULLRESYNC/);
   });
 

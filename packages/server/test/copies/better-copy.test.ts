@@ -87,6 +87,10 @@ class Shard extends DurableCluster {
     for (const node of this.shard.toReversed()) this.stop(node, how);
   }
 
+  lost(node: number): string[] {
+    return [...this.nodes[node].disk.files.keys()].filter((path) => /set-aside|\.lost-/.test(path));
+  }
+
   setAside(node: number): string[] {
     return [...this.nodes[node].disk.files.keys()].filter((path) => path.includes('set-aside'));
   }
@@ -174,7 +178,7 @@ describe.each(['RDB', 'durable, RDB'])('%s: a primary that stops without a save'
   it('has the data of its replicas if only keepalives have followed its last save', () => {
     const shard = restarted('LLEN b');
     expect(shard.whole()).toEqual(ALL);
-    expect(shard.shard.flatMap((node) => shard.setAside(node))).toEqual([]);
+    expect(shard.shard.flatMap((node) => shard.lost(node))).toEqual([]);
     // With durable writes the keepers replace a stopped primary at once.
     if (mode !== 'RDB') return;
     expect(shard.primary).toBe(0);
@@ -218,8 +222,14 @@ describe('a better copy that comes late', () => {
     disk.intercept = null;
     expect(shard.whole()).toEqual([11, 11]);
 
-    const saved = Buffer.from(disk.files.get(shard.setAside(3)[0]) as Uint8Array);
+    const saved = Buffer.from(disk.files.get(shard.lost(3)[0]) as Uint8Array);
     expect(String(saved).match(/entry/g)).toHaveLength(10);
+
+    const reader = new DurableCluster({ primaries: 1, replicas: 0, isOn: false });
+    reader.kill(0);
+    reader.nodes[0].disk.files.set('/dump.rdb', disk.files.get(shard.setAside(3)[0]) as Uint8Array);
+    reader.start(0);
+    reader.until(() => reader.ask(0, 'LLEN b') === 20);
   });
 
   it.each([
@@ -292,7 +302,7 @@ describe('keepalives do not count', () => {
       shard.start(2);
       shard.until(() => shard.primary === 2);
       expect(shard.whole()).toEqual(ALL);
-      expect(shard.shard.flatMap((node) => shard.setAside(node))).toEqual([]);
+      expect(shard.shard.flatMap((node) => shard.lost(node))).toEqual([]);
     },
   );
 
@@ -309,7 +319,7 @@ describe('keepalives do not count', () => {
     shard.advance(LATE_MS);
     expect(shard.whole()).toEqual(ALL);
     expect(shard.ask(1, 'INFO stats')).toContain('sync_full:2');
-    expect(shard.setAside(0)).toEqual([]);
+    expect(shard.lost(0)).toEqual([]);
   });
 });
 
@@ -366,7 +376,7 @@ it('a replica that moves to another shard saves nothing', () => {
   const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
   expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');
   shard.until(() => shard.ask(3, 'DBSIZE') === 0);
-  expect(shard.setAside(3)).toEqual([]);
+  expect(shard.lost(3)).toEqual([]);
 });
 
 describe('an operator may choose the worse copy', () => {
@@ -409,7 +419,7 @@ it('a replica that was away does not replace a primary that has stopped counting
   shard.kill(0);
   shard.start(0, 1, 2);
   expect(shard.whole()).toEqual([21, 21, 21]);
-  expect(shard.setAside(1)).toEqual([]);
+  expect(shard.lost(1)).toEqual([]);
 });
 
 it('a replica keeps a later history in a file, if a backup of its primary has a higher offset', () => {
@@ -492,7 +502,7 @@ describe('a later history with exactly the loaded offset', () => {
       expect(shard.whole()).toEqual([20, 20]);
     }
     expect(shard.primary).toBe(0);
-    expect(shard.setAside(3)).toEqual([]);
+    expect(shard.lost(3)).toEqual([]);
   });
 
   it('does not come from writes that the primary took without a backlog', () => {

@@ -10,16 +10,12 @@ describe('CLUSTER DURABLE', () => {
   it('leaves no trace in a cluster that has never used it', () => {
     const cluster = new DurableCluster({ isOn: false });
     cluster.advance(3000);
-    // At their start the nodes have exchanged their positions.
-    const messages = () => String(cluster.ask(P, 'CLUSTER INFO')).match(/messages_module.*/g);
-    const atStart = messages();
     expect(cluster.ask(P, 'CLUSTER DURABLE STATUS')).toEqual(['durable_mode', 'off']);
     expect(cluster.ask(P, 'CLUSTER DURABLE OFF')).toBe('OK');
     expect(`${cluster.ask(P, 'INFO everything')}${nodesConfOf(cluster, P)}`).not.toMatch(
       /durable_|-durable/,
     );
-    cluster.advance(3000);
-    expect(messages()).toEqual(atStart);
+    expect(cluster.ask(P, 'CLUSTER INFO')).not.toContain('messages_module');
   });
 
   it('says why it cannot start', () => {

@@ -19,7 +19,7 @@ class Shards extends DurableCluster {
   get saved(): string[] {
     return this.nodes.flatMap(({ disk }, node) =>
       [...disk.files]
-        .filter(([path]) => path.includes('.set-aside-'))
+        .filter(([path]) => /\.(set-aside|lost)-/.test(path))
         .map(([, file]) => `${node}: ${keysIn(file)}`),
     );
   }

@@ -17,9 +17,7 @@ it('keeps the writes of a stream, with their databases and transactions', () => 
   const writes = ['INCR a', 'SELECT 2', 'MULTI', 'DEL a', 'SELECT 3', 'DEL b', 'EXEC'];
   const given = streamOf(...NOISE, ...writes, ...NOISE, 'MULTI', 'DEL c');
   expect(store.keep(given)).toBe(true);
-  expect(store.paths).toEqual([
-    `/dump.rdb.set-aside-${given.offset}-aaaaaaaa.from-100.3-writes.aof`,
-  ]);
+  expect(store.paths).toEqual([`/dump.rdb.lost-${given.offset}-aaaaaaaa.from-100.3-writes.aof`]);
   expect(store.words()).toBe(`SELECT 0 ${writes.join(' ')} MULTI DEL c DISCARD`);
 });
 
@@ -109,7 +107,12 @@ it('removes the oldest files beyond the bound', () => {
 });
 
 it('by default spares the newest file, the newest copy and the files of 0.5.0', () => {
-  const names = ['s-1-a', 's-2-a.1-keys.rdb', 's-3-a.1-keys.rdb', 's-4-a.from-1.1-writes.aof'];
+  const names = [
+    's.set-aside-1-a',
+    's.set-aside-2-a.1-keys.rdb',
+    's.set-aside-3-a.1-keys.rdb',
+    's.lost-4-a.from-1.1-writes.aof',
+  ];
   const entries = names.map((name, modifiedMs) => ({ name, modifiedMs, sizeBytes: 2 ** 32 }));
   expect(beyondBound(keptFiles('s', entries), 'auto').map(({ name }) => name)).toEqual([names[1]]);
 });

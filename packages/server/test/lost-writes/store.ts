@@ -31,7 +31,7 @@ export class Store extends DurableCluster {
   }
 
   get paths(): string[] {
-    return [...this.nodes[0].disk.files.keys()].filter((path) => path.includes('set-aside'));
+    return [...this.nodes[0].disk.files.keys()].filter((path) => /set-aside|\.lost-/.test(path));
   }
 
   /** The words of a file of commands. */

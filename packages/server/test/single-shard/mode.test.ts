@@ -179,15 +179,10 @@ describe('a member that would store all keys of a command in one slot', () => {
     const [id, offset] = [/master_replid:(\w+)/, /master_repl_offset:(\d+)/].map(
       (one) => one.exec(info)![1],
     );
-    // A node id has one connection, so this one has to be quicker than the real replica.
-    cluster.setCut(0, 1, true);
-    cluster.ask(0, 'CLIENT KILL TYPE replica');
     older.send(`REPLCONF set-cluster-node-id ${cluster.idOf(1)}`, 'REPLCONF capa psync2');
     older.hear(10);
     older.send(`PSYNC ${id} ${Number(offset) + 1}`);
-    const answer = String(older.hear(2));
-    cluster.setCut(0, 1, false);
-    return answer;
+    return String(older.hear(2));
   }
 
   it('keeps the mode from starting, is refused by it, and gets a snapshot afterwards', () => {

@@ -12,7 +12,7 @@ const LOAD_MS_MAX = 60_000;
 
 /** The complete files on a disk. */
 export function savedFiles(disk: VirtualDisk): SectorFile[] {
-  const files = (disk.list('') ?? []).filter(([path]) => path.includes('.set-aside-'));
+  const files = (disk.list('') ?? []).filter(([path]) => /\.(set-aside|lost)-/.test(path));
   return files.map(([, file]) => file);
 }
 

@@ -331,8 +331,8 @@ export class CopyGuard implements ClusterFeature {
     if (!cluster.core.withholdsData) {
       this.#awaits = 'none';
       cluster.compareCopies({});
-      this.#positions.tick();
     }
+    this.#positions.tick(true);
     // The next command of this turn must not write.
     cluster.settle();
   }

@@ -40,7 +40,8 @@ export class ShardPositions {
     this.tick();
   }
 
-  tick(): void {
+  /** `isYielding`: this primary is about to step down for a better copy. */
+  tick(isYielding = false): void {
     const { topology, core } = this.#cluster;
     const { self } = topology;
     const nowMs = this.#time.monotonicMs();
@@ -48,7 +49,10 @@ export class ShardPositions {
     const primary = topology.primaryOf(self);
     const mayElect =
       primary === NO_NODE
-        ? core.withholdsData
+        ? core.withholdsData &&
+          (isYielding ||
+            this.#of(self) !== undefined ||
+            topology.hasStatus(self, StatusBit.steppedDown))
         : !this.#replication.isLinkUp ||
           this.#of(primary) !== undefined ||
           topology.isPfail(primary) ||
