@@ -52,7 +52,7 @@ const LONG = [
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
   // Packaging, other test runners and other runtimes
-  'scripts/test/{foreign-replies,installed,publish,released,released-commands,summary,tiers,vendored}.test.ts',
+  'scripts/test/{foreign-replies,installed,publish,released,released-commands,released-tests,summary,tiers,vendored}.test.ts',
   'apps/slotmesh/test/standalone.test.ts',
   'apps/slotmesh/test/testing/recipes.test.ts',
   '{packages,apps}/*/test/browser.test.ts',
