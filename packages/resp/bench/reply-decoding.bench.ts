@@ -1,4 +1,4 @@
-// Decoding of replies by type and size, compared with redis-parser and with the decoder of @redis/client. Strings are
+// CPU time of decoding replies by type and size, compared with redis-parser and with the decoder of @redis/client. Strings are
 // compared with strings, and bytes with bytes. redis-parser has no RESP3, so those rows leave it out.
 
 import assert from 'node:assert/strict';
@@ -6,9 +6,9 @@ import { createRequire } from 'node:module';
 import { Decoder, RESP_TYPES } from '@redis/client/dist/lib/RESP/decoder.js';
 import {
   type BenchCase,
+  type BenchOptions,
   formatNs,
   interleave,
-  ratio,
   type TableRow,
   table,
 } from '../../../scripts/bench-kit.ts';
@@ -29,8 +29,9 @@ const OldParser: new (options: OldParserOptions) => OldParser = createRequire(im
 /** Bytes of replies per chunk: as many as a busy socket returns at once. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** With fewer replies the bench would measure code that is not compiled yet. */
-const LEAST_REPLIES = 10_000;
+/** Rounds are sized by CPU time, because a reply takes from 10 ns to 1 ms. */
+const ROUND_US = 6000;
+const WARM_UP_US = 25_000;
 
 interface Kind {
   readonly name: string;
@@ -168,42 +169,56 @@ function plain(value: unknown): unknown {
   return Array.isArray(value) ? value.map(plain) : value;
 }
 
+function feed(subject: Subject, chunk: Buffer, chunks: number): number {
+  let count = 0;
+  for (let i = 0; i < chunks; i++) count += subject.feed(chunk);
+  return count;
+}
+
+/** Returns the number of chunks for a round. */
+function warmUp(subject: Subject, chunk: Buffer): number {
+  for (let chunks = 1; ; chunks *= 2) {
+    const before = process.cpuUsage();
+    feed(subject, chunk, chunks);
+    const { user, system } = process.cpuUsage(before);
+    if (user + system >= WARM_UP_US / 2) return Math.ceil((chunks * ROUND_US) / (user + system));
+  }
+}
+
 async function compare(kind: Kind, strings: boolean, quick: boolean): Promise<TableRow> {
   const perChunk =
     kind.single || quick ? 1 : Math.max(1, Math.floor(CHUNK_BYTES / kind.reply.length));
   const chunk = Buffer.from(kind.reply.repeat(perChunk));
-  const chunks = quick
-    ? 1
-    : Math.ceil(Math.max(1_000_000 / chunk.length, LEAST_REPLIES / perChunk));
   const subjects = [ours(strings), redisClient(strings)];
   if (!kind.resp3) subjects.push(redisParser(strings));
   for (const subject of subjects) assert.equal(subject.feed(chunk), perChunk, subject.name);
   for (const { name, last } of subjects)
     assert.deepEqual(plain(last), plain(subjects[0].last), name);
-  const cases: BenchCase[] = subjects.map((subject) => ({
-    name: subject.name,
-    operations: chunks * perChunk,
-    run() {
-      let count = 0;
-      for (let i = 0; i < chunks; i++) count += subject.feed(chunk);
-      return count;
-    },
-  }));
-  const [our, client, parser] = await interleave({ quick, rounds: 11, warmUpRounds: 4, cases });
-  const best = Math.min(client.nsPerOperation, parser?.nsPerOperation ?? Number.POSITIVE_INFINITY);
+  const cases = subjects.map((subject): BenchCase => {
+    const chunks = quick ? 1 : warmUp(subject, chunk);
+    return {
+      name: subject.name,
+      operations: chunks * perChunk,
+      run: () => feed(subject, chunk, chunks),
+    };
+  });
+  const measured = await interleave({ quick, rounds: 11, warmUpRounds: 1, cases });
+  const [our, client, parser] = measured.map(({ cpuNsPerOperation }) => cpuNsPerOperation);
   return {
     reply: kind.name,
     as: strings ? 'strings' : 'bytes',
-    ours: formatNs(our.nsPerOperation),
-    'redis-parser': parser === undefined ? 'no RESP3' : formatNs(parser.nsPerOperation),
-    '@redis/client': formatNs(client.nsPerOperation),
-    'against the better': ratio(our.nsPerOperation, best),
+    'CPU, ours': formatNs(our),
+    'redis-parser': kind.resp3 ? '' : formatNs(parser),
+    '@redis/client': formatNs(client),
+    'ours / redis-parser': kind.resp3 ? '' : (our / parser).toFixed(2),
+    'ours / @redis/client': (our / client).toFixed(2),
   };
 }
 
-export async function run({ quick }: { quick: boolean }): Promise<void> {
+export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
   const rows: TableRow[] = [];
   for (const kind of KINDS) {
+    if (only.length > 0 && !only.some((word) => kind.name.includes(word))) continue;
     for (const strings of [true, false]) rows.push(await compare(kind, strings, quick));
   }
   table(rows);

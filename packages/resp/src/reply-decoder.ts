@@ -120,29 +120,44 @@ export class ReplyDecoder extends ReplyParts {
   next(): Reply | undefined {
     const { input } = this;
     if (!this.atRest) return this.readReply();
-    if (input.at < input.end) return this.readSimple();
-    input.release();
-    return undefined;
+    const { bytes, at, end } = input;
+    if (at >= end) {
+      input.release();
+      return undefined;
+    }
+    // Each fast path is small, so that V8 can inline those that a program needs.
+    const type = bytes[at];
+    if (type === COLON) return this.readWholeInteger(bytes, at, end);
+    if (at + 2 >= end) return this.readReply();
+    if (type === DOLLAR && bytes[at + 1] !== MINUS) return this.readWholeString(bytes, at, end);
+    const stop = constantEnd(bytes, at, end);
+    if (stop === 0) return this.readReply();
+    input.at = stop;
+    return type === HASH ? bytes[at + 1] === SMALL_T : null;
   }
 
-  /** A fast path for a whole reply that is an integer, a bulk string, a null or a boolean. */
-  private readSimple(): Reply | undefined {
+  /** A fast path for a reply that is an integer without a sign. */
+  private readWholeInteger(bytes: Uint8Array, start: number, end: number): Reply | undefined {
+    const last = Math.min(end - 1, start + SAFE_DIGITS + 2);
+    let number = 0;
+    for (let at = start + 1; at < last; at++) {
+      const digit = bytes[at] - ZERO;
+      if (digit >>> 0 > 9) {
+        if (digit !== CR - ZERO || bytes[at + 1] !== LF || at === start + 1) break;
+        this.input.at = at + 2;
+        return number;
+      }
+      number = number * 10 + digit;
+    }
+    return this.readReply();
+  }
+
+  /** A fast path for a reply that is a bulk string. */
+  private readWholeString(bytes: Uint8Array, at: number, end: number): Reply | undefined {
     const { input } = this;
-    const { bytes, at, end } = input;
-    if (at + 2 >= end) return this.readReply();
-    const type = bytes[at];
-    const number = type === COLON || type === DOLLAR ? this.plainNumber(bytes, at + 1, end) : -1;
-    if (number < 0) {
-      const stop = constantEnd(bytes, at, end);
-      if (stop === 0) return this.readReply();
-      input.at = stop;
-      return type === HASH ? bytes[at + 1] === SMALL_T : null;
-    }
+    const number = this.plainNumber(bytes, at + 1, end);
+    if (number < 0) return this.readReply();
     const start = this.lineStop;
-    if (type === COLON) {
-      input.at = start;
-      return number;
-    }
     const stop = start + number;
     const isWhole = stop + 1 < end && bytes[stop] === CR && bytes[stop + 1] === LF;
     if (!isWhole || number > this.limits.bulkBytesMax) return this.readReply();
