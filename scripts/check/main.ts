@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '../testing/ports.ts';
 import { fixChangesets } from './changesets.ts';
 import { checkComments } from './comments.ts';
+import { checkCopies } from './copies.ts';
 import { checkCycles } from './cycles.ts';
 import { checkDeprecated } from './deprecated.ts';
 import { linkPackages, toolsOf, writeExamples } from './examples.ts';
@@ -43,6 +44,7 @@ async function checkSources(): Promise<boolean> {
     report('folders', checkFolders(packages)),
     report('cycles', checkCycles(packages)),
     report('purity', checkPurity(packages)),
+    report('copies', checkCopies(packages)),
     report('files', [...checkFiles(packages), ...tooling]),
     report('comments', checkComments(packages)),
     report('deprecated', checkDeprecated(packages, upgrading)),

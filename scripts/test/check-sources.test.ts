@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { checkComments } from '../check/comments.ts';
+import { checkCopies } from '../check/copies.ts';
 import { checkCycles, findCycles } from '../check/cycles.ts';
 import { checkFiles, FILE_LINES_MAX } from '../check/files.ts';
 import { formatFinding } from '../check/finding.ts';
@@ -40,6 +41,21 @@ function makePackage(
     others: new Map([[`${directory}/README.md`, readme]]),
   };
 }
+
+it('refuses instanceof with a class of another package, unless it recognizes copies or is listed', () => {
+  const text = `import { A, B, C as D, E } from '@slotmesh/low';
+    import * as low from '@slotmesh/low';
+    [x instanceof A, x instanceof B, x instanceof D, x instanceof low.F, x instanceof Map];`;
+  const packages = [
+    makePackage('packages/low', { 'a.ts': "recognizeCopies(A, 'A');" }),
+    makePackage('packages/high', { 'a.ts': text }),
+  ];
+  expect(checkCopies(packages, { high: ['B', 'E'] }).map(({ message }) => message)).toEqual([
+    expect.stringContaining('instanceof C '),
+    expect.stringContaining('instanceof F '),
+    'high no longer needs E in OWN_VALUES',
+  ]);
+});
 
 describe('the layer table', () => {
   const check = (one: Package): string[] => checkLayers([one], layers).map(formatFinding);

@@ -3,13 +3,17 @@
 import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
+import { DamagedHyperLogLogError } from '@slotmesh/collections';
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import { parseClusterNodes } from '@slotmesh/nodes-conf';
 import * as resp from '@slotmesh/resp';
+import { ConfigFileError, loadConfigText } from '@slotmesh/server';
+import { InvariantError, optionsOf, Simulation, World } from '@slotmesh/simulator';
 import {
   type ClusterReply,
   type ClusterTask,
   MigrationCoordinator,
+  MigrationError,
   NoReply,
 } from '@slotmesh/slot-migration';
 import { Redis } from 'ioredis';
@@ -39,6 +43,24 @@ it('recognizes the classes of another copy', () => {
   expect(resp.encodeReply(values(other), 3)).toEqual(resp.encodeReply(values(resp), 3));
   expect(new (commonJs('migration').NoReply)('reset')).toBeInstanceOf(NoReply);
   expect(new Error('MOVED 1')).not.toBeInstanceOf(resp.ReplyError);
+});
+
+it.each([
+  ['collections', DamagedHyperLogLogError],
+  ['simulator', InvariantError],
+  ['slot-migration', MigrationError],
+])('recognizes the error of another copy of %s', (name, type) => {
+  expect(new (commonJs(name)[type.name])()).toBeInstanceOf(type);
+});
+
+it('names the line that the Config of another copy refuses', () => {
+  const config = new (commonJs('server').Config)();
+  expect(() => loadConfigText(config, 'maxmemory much')).toThrow(ConfigFileError);
+});
+
+it('takes the world of another copy for a cluster', () => {
+  const { REGISTRY: registry } = commonJs('simulator');
+  expect(new Simulation(optionsOf(1, { nodes: 2 }), { registry }).world).toBeInstanceOf(World);
 });
 
 type Send = (words: string[]) => Promise<unknown>;

@@ -8,6 +8,7 @@
 //
 // Replicas and other servers compare bytes, so a change results in exactly the runs that Redis would write.
 
+import { recognizeCopies } from '@slotmesh/resp/internal';
 import { splice } from '../listpack/splice.ts';
 import type { ValueCell } from '../value.ts';
 import { REGISTER_COUNT } from './registers.ts';
@@ -31,6 +32,10 @@ export const NO_REGISTERS: readonly number[] = [
 
 /** The runs do not have the right number of registers. Clients can write any bytes with SETRANGE. */
 export class DamagedHyperLogLogError extends Error {
+  static {
+    recognizeCopies(DamagedHyperLogLogError, 'DamagedHyperLogLogError');
+  }
+
   override readonly name = 'DamagedHyperLogLogError';
 }
 

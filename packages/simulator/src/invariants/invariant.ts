@@ -2,6 +2,7 @@
 // new checks, which may keep a state.
 
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import { recognizeCopies } from '@slotmesh/resp/internal';
 import { getOrAdd, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Assumption } from '../options.ts';
@@ -56,6 +57,10 @@ export function firstFault<T>(items: Iterable<T>, check: (item: T) => Verdict | 
 
 /** A rule was broken. */
 export class InvariantError extends Error {
+  static {
+    recognizeCopies(InvariantError, 'InvariantError');
+  }
+
   override readonly name = 'InvariantError';
   readonly code = 'INVARIANT';
   /** 'A1', 'L1'... */

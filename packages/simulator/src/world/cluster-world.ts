@@ -1,6 +1,7 @@
 // A simulated cluster: the nodes, the network between them, virtual time, and the history.
 
 import { VirtualTime } from '@slotmesh/memory-host';
+import { recognizeCopies } from '@slotmesh/resp/internal';
 import { Custody } from '../custody/custody.ts';
 import { RunHash } from '../hash.ts';
 import { History, type RecordedWorld } from '../history/history.ts';
@@ -24,6 +25,10 @@ export interface WorldParts {
 
 /** A simulated cluster: nodes, network, virtual time and history. */
 export class ClusterWorld implements RecordedWorld {
+  static {
+    recognizeCopies(ClusterWorld, 'ClusterWorld');
+  }
+
   readonly options: SimulationOptions;
   readonly nodes: SimulatedNode[] = [];
   readonly strangers: SimulatedNode[] = [];

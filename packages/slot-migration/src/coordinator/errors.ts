@@ -1,6 +1,7 @@
 // Every way in which a migration can fail.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { recognizeCopies } from '@slotmesh/resp/internal';
 
 /** Why a migration has failed. The codes are stable, for use by programs. */
 export type MigrationErrorCode =
@@ -44,6 +45,10 @@ const PASSING: ReadonlySet<MigrationErrorCode> = new Set([
 
 /** A migration has failed. The message says what has happened and what to do. */
 export class MigrationError extends Error {
+  static {
+    recognizeCopies(MigrationError, 'MigrationError');
+  }
+
   override readonly name = 'MigrationError';
   readonly code: MigrationErrorCode;
   /**

@@ -1,14 +1,24 @@
 // What the configuration knows of one directive. One table of these (table/*.ts) drives everything: reading files and
 // the command line, CONFIG GET, CONFIG SET, CONFIG REWRITE and the page that lists them.
 
+import { recognizeCopies } from '@slotmesh/resp/internal';
+
 /** A value that a directive does not take; the message is worded as redis-server 7.0 words it. */
 export class DirectiveError extends Error {
+  static {
+    recognizeCopies(DirectiveError, 'DirectiveError');
+  }
+
   override readonly name = 'DirectiveError';
   readonly code = 'BAD_VALUE';
 }
 
 /** A value that redis-server takes, and this server cannot honour. */
-export class UnsupportedValueError extends DirectiveError {}
+export class UnsupportedValueError extends DirectiveError {
+  static {
+    recognizeCopies(UnsupportedValueError, 'UnsupportedValueError');
+  }
+}
 
 /** How values of a kind are read and written. A value is kept as the text that CONFIG GET prints. */
 export interface Kind {
