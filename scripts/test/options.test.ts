@@ -22,60 +22,18 @@ import * as rdb from '@slotmesh/rdb';
 import * as replication from '@slotmesh/replication';
 import * as resp from '@slotmesh/resp';
 import * as router from '@slotmesh/router';
-import fc from 'fast-check';
 import { type OpenOptions, open } from 'slotmesh';
 import * as testing from 'slotmesh/testing';
 import { expect, it } from 'vitest';
+import { check, checked, ignore } from './options/check.ts';
+import './options/in-memory.ts';
+import './options/with-io.ts';
 
 const ID = 'a'.repeat(40);
 const LINE = `${ID} 127.0.0.1:1@2 myself,master - 0 0 1 connected 0-16383\n`;
 const FILE = conf.parseNodesConf(`${LINE}vars currentEpoch 1 lastVoteEpoch 0\n`);
 const table = () => conf.toTopology(FILE, { nowMs: 1 });
 const parts = () => ({ topology: table(), random: seededRandom(1), nowMs: 1 });
-const ignore = () => undefined;
-
-const WRONG: Record<string, unknown[]> = {
-  number: [-1, Number.NaN, 'soon', {}, ignore],
-  boolean: ['false', 'no', {}, ignore],
-  string: [7, true, {}],
-  function: [7, 'text', {}],
-  object: [7, 'text', true],
-};
-
-/** Options that may be negative. */
-const SIGNED = /^(AofWriter|Memory|DatasetLoader).* (seed|unixStartMs|nowMs)$/;
-const checked = new Set<string>();
-
-/** `sample` has a right value for every option. `use` returns something that shows the options in effect. */
-function check<T>(
-  type: string,
-  sample: Required<T>,
-  use: (options: T) => unknown,
-  required: readonly string[] = [],
-): void {
-  checked.add(type);
-  const entries = Object.entries(sample);
-  const optional = Object.keys(sample).filter((name) => !required.includes(name));
-  const run = async (options: object) => use(options as T);
-  it(type, () =>
-    fc.assert(
-      fc.asyncProperty(fc.subarray(optional), async (unset) => {
-        const given = Object.fromEntries(entries.filter(([name]) => !unset.includes(name)));
-        const undefineds = Object.fromEntries(unset.map((name) => [name, undefined]));
-        expect(await run({ ...given, ...undefineds })).toEqual(await run(given));
-        for (const [name, right] of entries) {
-          for (const wrong of WRONG[typeof right]) {
-            if (wrong === -1 && SIGNED.test(`${type} ${name}`)) continue;
-            await expect(run({ ...given, [name]: wrong }), `${name}: ${wrong}`).rejects.toThrow(
-              name,
-            );
-          }
-        }
-      }),
-      { numRuns: 4, examples: [[optional]] },
-    ),
-  );
-}
 
 function checkMachine<T>(
   type: string,
@@ -117,7 +75,7 @@ checkMachine<FailoverOptions>(
   (options) => new Failover({ ...parts(), options }),
 );
 checkMachine<ClusterOptions>(
-  'ClusterOptions',
+  'ClusterOptions of cluster-core',
   { ...clusterDefaults, ...gossip, ...failover },
   (options) => new ClusterCore({ ...parts(), options }),
 );
@@ -402,7 +360,7 @@ check<OpenOptions>(
 );
 
 check<Omit<testing.ClusterOptions, 'now' | 'proxy'>>(
-  'startCluster',
+  'ClusterOptions of slotmesh',
   {
     ...{ config: {}, data: {}, extensions: [], log: ignore, tls: false },
     ...{ primaries: 1, replicas: 0, durable: false, singleShard: false },
@@ -411,22 +369,30 @@ check<Omit<testing.ClusterOptions, 'now' | 'proxy'>>(
   ['primaries', 'replicas'],
 );
 
-/** The types that have no case yet. This list may only get shorter. */
-const WITHOUT_CASE = `
-  ArgumentOptions BackoffOptions BusNodeOptions CompileOptions DumpOptions DurabilityOptions FaultOptions
-  LinkOptions LoggerOptions MemberOptions MigrateSlotsOptions ParseDumpOptions ProxyCoreOptions ReplaceOptions
-  RestoreOptions ServerOptions SessionOptions SimulationOptions TcpListenOptions
-  UnixListenOptions ViewOptions`;
-
-it('has a case for each options type that the main entry of a package names', () => {
-  const root = new URL('../../packages/', import.meta.url);
-  const names = readdirSync(root)
-    .map((name) => new URL(`${name}/src/index.ts`, root))
-    .filter(existsSync)
-    .flatMap((entry) => readFileSync(entry, 'utf8').match(/^export (type )?\{[^}]*\}/gm) ?? [])
-    .flatMap((list) => list.match(/\b[A-Z]\w*Options\b(?! as)/g) ?? []);
-  const missing = new Set(names.filter((name) => !checked.has(name)));
-  expect([...missing].sort()).toEqual(WITHOUT_CASE.match(/\w+/g));
+it('has a case for each options type that a public entry names', () => {
+  const root = new URL('../../', import.meta.url);
+  const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
+  const types = ['packages', 'apps']
+    .flatMap((kind) => readdirSync(new URL(kind, root)).map((name) => `${kind}/${name}`))
+    .filter((folder) => existsSync(new URL(`${folder}/package.json`, root)))
+    .flatMap((folder) =>
+      Object.keys(JSON.parse(read(`${folder}/package.json`)).exports)
+        .filter((entry) => !['./internal', './package.json'].includes(entry))
+        .flatMap(
+          (entry) =>
+            read(`${folder}/src/${entry}/index.ts`).match(/^export (type )?\{[^}]*\} from '\./gm) ??
+            [],
+        )
+        .flatMap((list) => list.match(/\b[A-Z]\w*Options\b(?! as)/g) ?? [])
+        .map((name) => ({ name, owner: folder.split('/')[1] })),
+    );
+  const labels = types.map(({ name, owner }) =>
+    types.some((other) => other.name === name && other.owner !== owner)
+      ? `${name} of ${owner}`
+      : name,
+  );
+  expect(labels).toContain('TestClusterOptions');
+  expect(labels.filter((label) => !checked.has(label))).toEqual([]);
 });
 
 it('takes values with one meaning, and the options of other packages', () => {

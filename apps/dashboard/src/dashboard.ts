@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createTlsClient, formatAddress, OptionError, type TlsSettings } from '@slotmesh/connect';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { ListenError } from '@slotmesh/io';
 import type { Observer, ObserverOptions } from '@slotmesh/observer';
 import { currentView } from './current-view.ts';
@@ -34,6 +35,19 @@ export interface DashboardOptions extends Omit<ObserverOptions, 'host'> {
   readonly onError?: (error: unknown) => void;
 }
 
+const RULES: OptionRules<DashboardOptions> = {
+  port: option.amount,
+  bind: option.text,
+  password: option.text,
+  seeds: option.object,
+  allowedHosts: option.object,
+  credentials: option.nested({}),
+  allowsActions: option.flag,
+  allowsData: option.flag,
+  tls: option.objectOrTrue,
+  onError: option.callback,
+};
+
 /** A dashboard that listens. */
 export interface Dashboard {
   /** The address of the page, with a slash at its end. */
@@ -49,7 +63,8 @@ export interface Dashboard {
  * Starts a dashboard. It contacts no node before the first request.
  * @throws ListenError; OptionError if `bind` needs a password, or a file of `tls` is wrong
  */
-export async function startDashboard(options: DashboardOptions): Promise<Dashboard> {
+export async function startDashboard(given: DashboardOptions): Promise<Dashboard> {
+  const options = readOptions(RULES, given);
   const { bind = '127.0.0.1', password = '', allowedHosts = [], onError = console.error } = options;
   const refuseListening = (error: unknown): never => {
     throw new ListenError(formatAddress({ host: bind, port: options.port }), error);

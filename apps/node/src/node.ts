@@ -4,6 +4,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Listener, Logger, type LogLevel, logWriter } from '@slotmesh/io';
 import { listenUnix } from '@slotmesh/io/internal';
 import { type ElectionPolicy, errorText, Server, StartError } from '@slotmesh/server';
@@ -42,6 +43,18 @@ export interface NodeOptions {
   /** @deprecated Use the directive `slotmesh-writable-delay-ms`. */
   readonly writableDelayMs?: number;
 }
+
+const RULES: OptionRules<NodeOptions> = {
+  config: option.object,
+  configFile: option.text,
+  writeLog: option.callback,
+  onEnd: option.callback,
+  onRestart: option.callback,
+  onListening: option.callback,
+  showsLogo: option.flag,
+  electionPolicy: option.nested({}),
+  writableDelayMs: option.amount,
+};
 
 /** A running node. */
 export class Node {
@@ -94,7 +107,7 @@ export class Node {
    * Nothing is left of it then.
    */
   static async start(options: NodeOptions): Promise<Node> {
-    const node = new Node(options);
+    const node = new Node(readOptions(RULES, options));
     try {
       await node.#start();
       return node;

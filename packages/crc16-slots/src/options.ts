@@ -50,6 +50,11 @@ function numberOf(value: unknown): number {
 }
 
 interface Rules extends Record<'amount' | 'flag' | 'text' | 'callback' | 'object', OptionRule> {
+  /** Unlike an amount, it may be negative. */
+  readonly number: OptionRule;
+  readonly textOrNumber: OptionRule;
+  /** True stands for an object without settings. */
+  readonly objectOrTrue: OptionRule;
   matching(expected: string, isRight: (value: unknown) => boolean): OptionRule;
   oneOf(words: readonly string[]): OptionRule;
   nested<T extends object>(rules: OptionRules<T>, defaults?: Partial<T>): OptionRule;
@@ -63,6 +68,11 @@ export const option: Rules = {
     if (numberOf(value) >= 0) return numberOf(value);
     throw new TypeError(`${name} must be a number from 0 on`);
   },
+  number(value, name) {
+    if (value === null) return undefined;
+    if (!Number.isNaN(numberOf(value))) return numberOf(value);
+    throw new TypeError(`${name} must be a number`);
+  },
   flag(value, name) {
     // Null stays, because it has always meant off for some options and the default for others.
     if (value === null || typeof value === 'boolean') return value;
@@ -70,11 +80,16 @@ export const option: Rules = {
     throw wrongType(name, 'true or false', value);
   },
   text: matching('a string', (value) => typeof value === 'string'),
+  textOrNumber: matching(
+    'a string or a number',
+    (value) => typeof value === 'string' || Number.isFinite(value),
+  ),
   callback(value, name) {
     if (!value || typeof value === 'function') return value || undefined;
     throw wrongType(name, 'a function', value);
   },
   object: matching('an object', (value) => Object(value) === value),
+  objectOrTrue: (value, name) => (value === true ? {} : option.object(value, name)),
   oneOf: (words) =>
     matching(`one of ${words.join(', ')}`, (word) => words.includes(word as string)),
   nested: (rules, defaults) => (value, name) =>

@@ -1,6 +1,7 @@
 // The machine of one node. It is a keeper for any shard that asks. For its own shard it is a leader, a candidate or a replica.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type EffectSink, type Millis, type StateMachine, unreachable } from '@slotmesh/machine';
 import { Campaign } from './campaign.ts';
 import { type Context, mayLead } from './context.ts';
@@ -26,6 +27,12 @@ import { entryOf, hasMember, type Member, qualifies, type ShardRecord } from './
 import { Registers } from './registers.ts';
 import { Resignation } from './resignation.ts';
 import { SlotGuard } from './slot-guard.ts';
+
+const RULES: OptionRules<DurabilityOptions> = {
+  memberTimeoutMs: option.amount,
+  downAfterMs: option.amount,
+  replicasMin: option.amount,
+};
 
 /** What the machine is made of. */
 export interface DurabilityParts {
@@ -80,7 +87,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#context = {
       facts,
       electionFacts,
-      options,
+      options: readOptions(RULES, options),
       nowMs,
       registers: new Registers(saved),
       push: (effect) => void this.#effects.push(effect),
@@ -96,7 +103,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   }
 
   set options(options: DurabilityOptions) {
-    this.#context.options = options;
+    this.#context.options = readOptions(RULES, options);
   }
 
   // ---- events ------------------------------------------------------------------------------------------------------

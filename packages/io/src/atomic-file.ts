@@ -6,7 +6,9 @@
 // other runs straight through.
 
 import { dirname } from 'node:path';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { errorCode, FileError, type FileStep } from './errors.ts';
+import { FILE_MODE } from './file-mode.ts';
 import {
   type FileSystem,
   type Maybe,
@@ -24,6 +26,15 @@ export interface ReplaceOptions {
   readonly previousPath?: string;
   readonly fileSystem?: FileSystem;
 }
+
+const RULES: OptionRules<ReplaceOptions> = {
+  mode: FILE_MODE,
+  previousPath: option.matching(
+    'a path',
+    (path) => typeof path === 'string' || path instanceof URL || ArrayBuffer.isView(path),
+  ),
+  fileSystem: option.object,
+};
 
 /**
  * All of it, or parts that come one after the other: each must stay unchanged until the next one is asked for. What the
@@ -96,8 +107,9 @@ function* replacing(
   options: ReplaceOptions,
   fs: FileSystem,
 ): Steps<void> {
+  const { mode = 0o644, previousPath } = readOptions(RULES, options);
   const temporary = temporaryPath(path);
-  const file = yield* attempt('open', path, () => fs.create(temporary, options.mode ?? 0o644));
+  const file = yield* attempt('open', path, () => fs.create(temporary, mode));
   try {
     try {
       yield* writeContent(file, content, path);
@@ -107,7 +119,6 @@ function* replacing(
       throw error;
     }
     yield* attempt('close', path, () => file.close());
-    const { previousPath } = options;
     if (previousPath !== undefined) yield* keepPrevious(fs, path, previousPath);
     yield* attempt('rename', path, () => fs.rename(temporary, path));
   } catch (error) {

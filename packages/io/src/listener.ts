@@ -3,10 +3,12 @@
 import { chmodSync, unlinkSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { getSystemErrorName } from 'node:util';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { acceptPriority } from './accept-priority.ts';
 import { tryBind } from './bind-trial.ts';
 import { Connection, type ConnectionHandler } from './connection.ts';
 import { errorCode, ListenError } from './errors.ts';
+import { FILE_MODE } from './file-mode.ts';
 import { nodeInternals, type ServerHandle } from './node-internals.ts';
 import { UNIX_PATH_BYTES_MAX } from './socket-address.ts';
 
@@ -29,6 +31,13 @@ export interface TcpListenOptions {
   readonly port: number;
   readonly backlog?: number;
 }
+
+const TCP_RULES: OptionRules<TcpListenOptions> = {
+  host: option.text,
+  // A wrong port is a ListenError.
+  port: (port) => port,
+  backlog: option.number,
+};
 
 /** `UV_TCP_IPV6ONLY` of libuv. */
 const FLAG_IPV6_ONLY = 1;
@@ -63,10 +72,14 @@ export function listenForSockets(
   options: TcpListenOptions,
   onSocket: (socket: Socket) => void,
 ): Listener {
-  const { host, port, backlog = 511 } = options;
+  const { host, port, backlog = 511 } = readOptions(TCP_RULES, options);
   const place = { host, port, backlog };
   // A handle would take the low 16 bits of any number.
-  if (!(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) throw tcpError(place, 'EINVAL');
+  if (!(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) {
+    const error = tcpError(place, 'EINVAL');
+    error.message += ` (port must be a whole number from 0 to ${PORT_MAX})`;
+    throw error;
+  }
   const createHandle = nodeInternals.serverHandleFactory();
   const server = serverFor(onSocket);
   return createHandle === null
@@ -139,6 +152,12 @@ export interface UnixListenOptions {
   readonly backlog?: number;
 }
 
+const UNIX_RULES: OptionRules<UnixListenOptions> = {
+  path: option.text,
+  mode: FILE_MODE,
+  backlog: option.number,
+};
+
 function openUnix(path: string, backlog: number, server: Server): Promise<void> {
   return new Promise((resolve, reject) => {
     const failed = (error: Error) => reject(new ListenError(path, error));
@@ -157,7 +176,7 @@ function openUnix(path: string, backlog: number, server: Server): Promise<void> 
  * Rejects with a {@link ListenError}.
  */
 export async function listenUnix(options: UnixListenOptions, accept: Accept): Promise<Listener> {
-  const { path, mode = 0, backlog = 511 } = options;
+  const { path, mode = 0, backlog = 511 } = readOptions(UNIX_RULES, options);
   if (process.platform !== 'win32' && Buffer.byteLength(path) > UNIX_PATH_BYTES_MAX) {
     throw new ListenError(path, { code: 'ENAMETOOLONG' });
   }

@@ -2,6 +2,7 @@
 // read the rest, so the form is theirs to keep.
 
 import { appendFileSync, fstatSync, writeSync } from 'node:fs';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { printable } from './printable.ts';
 
 /** How much a line matters. The log of a program begins at one of these levels. */
@@ -26,12 +27,20 @@ export interface LoggerOptions {
   readonly now?: () => Date;
 }
 
+const RULES: OptionRules<LoggerOptions> = {
+  write: option.callback,
+  level: option.callback,
+  role: option.callback,
+  now: option.callback,
+  processId: option.textOrNumber,
+};
+
 /** Writes the lines of a log from its level on. */
 export class Logger {
   readonly #options: LoggerOptions;
 
   constructor(options: LoggerOptions) {
-    this.#options = options;
+    this.#options = readOptions(RULES, options);
   }
 
   debug(message: string): void {

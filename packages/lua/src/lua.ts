@@ -142,6 +142,7 @@ export class Lua {
    * begin with `user_script:1:`. Throws a `LuaError` if the source is no Lua.
    */
   compile(source: string, chunkName: string, options: CompileOptions = {}): LuaFunction {
+    checkCompileOptions(options);
     // Coroutines run the pausable form.
     const isPausable = options.isPausable || source.includes('coroutine');
     this.#isPausable ||= isPausable;
@@ -271,4 +272,14 @@ export class Lua {
     if (heapBytes !== undefined && heapBytes() - account.heapBytesBefore! <= roomBytes) return;
     throw new LuaError('not enough memory');
   }
+}
+
+function checkCompileOptions(options: CompileOptions): void {
+  for (const name of ['isPausable', 'isLibrary', 'sharesCode'] as const) {
+    const value: unknown = options[name];
+    if (value && value !== true && !/^(1|true|yes|on)$/i.test(String(value)))
+      throw new TypeError(`${name} must be true or false`);
+  }
+  if (options.onGarbage && typeof options.onGarbage !== 'function')
+    throw new TypeError('onGarbage must be a function');
 }

@@ -1,6 +1,7 @@
 // The files of one machine, in memory. They outlive the processes that write them. Everything that would wait for a disk is done in a later
 // turn.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { concatBytes } from '@slotmesh/resp/internal';
 import type {
   ByteSource,
@@ -16,6 +17,11 @@ import type {
 } from '@slotmesh/server';
 import { type MemoryDisk, operate, store } from './memory-disk.ts';
 import { MemoryFolders } from './memory-folders.ts';
+
+const RULES: OptionRules<ReplaceOptions> = {
+  previousPath: option.text,
+  isUrgent: option.flag,
+};
 
 const READ_BYTES = 64 * 1024;
 
@@ -49,8 +55,9 @@ export class MemoryFiles implements HostFiles {
     path: string,
     content: Uint8Array | ByteSource,
     done: (failure: FileFailure | null) => void,
-    { previousPath }: ReplaceOptions = {},
+    options: ReplaceOptions = {},
   ): void {
+    const { previousPath } = readOptions(RULES, options);
     const finish = (bytes: Uint8Array): void => {
       const previous = this.read(path);
       if (previousPath !== undefined && previous !== null) {

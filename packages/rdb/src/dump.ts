@@ -1,5 +1,6 @@
 // Payloads of DUMP, RESTORE and MIGRATE: type, value, version (two bytes) and checksum.
 
+import { option } from '@slotmesh/crc16-slots/internal';
 import { Crc64, checkBytes } from '@slotmesh/kernels/internal';
 import { Cursor } from './decoding/cursor.ts';
 import { decodeValue } from './decoding/decode-value.ts';
@@ -39,6 +40,8 @@ export class DumpWriter {
   constructor(options: DumpOptions = {}) {
     const { version = DEFAULT_VERSION, compression = true } = options;
     checkWrittenVersion(version);
+    // This runs per key, so it does without the loop of `readOptions`.
+    option.flag(compression, 'compression');
     this.#version = version;
     this.#encoder = new RdbEncoder(compression, FIRST_BYTES);
     if (spare !== null) this.#encoder.adopt(spare);
@@ -147,14 +150,17 @@ export function openPayload(
   options: ParseDumpOptions,
 ): { cursor: Cursor; version: number } {
   checkBytes(bytes, 'a payload');
+  const { versionMax, isChecksumOptional = false } = options;
+  if (versionMax !== undefined) option.amount(versionMax, 'versionMax');
+  option.flag(isChecksumOptional, 'isChecksumOptional');
   const footer = end - FOOTER_BYTES;
   if (footer < start) throw new RdbError('NO_PAYLOAD', end - start, 'shorter than its own end');
   const version = bytes[footer] | (bytes[footer + 1] << 8);
   const isKnown = version <= VERSION_MAX || isValkeyVersion(version);
-  if (!isKnown || version > (options.versionMax ?? version)) {
+  if (!isKnown || version > (versionMax ?? version)) {
     throw new RdbError('UNSUPPORTED_VERSION', footer - start, `version ${version} is not accepted`);
   }
-  if (!isIntact(bytes, start, end, options.isChecksumOptional ?? false)) {
+  if (!isIntact(bytes, start, end, isChecksumOptional)) {
     const reason = 'the checksum does not match the content';
     throw new RdbError('CHECKSUM_MISMATCH', end - CHECKSUM_BYTES - start, reason);
   }

@@ -3,6 +3,7 @@
 import type { ElectionPolicy } from '@slotmesh/cluster-core';
 import type { ShutdownRequest } from '@slotmesh/commands';
 import type { CommandProcessor } from '@slotmesh/commands/internal';
+import { type OptionRules, option } from '@slotmesh/crc16-slots/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
 import type { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
@@ -36,6 +37,18 @@ export interface ServerOptions {
   readonly electionPolicy?: ElectionPolicy | undefined;
   readonly instruments?: Instruments;
 }
+
+/** The check of each option. */
+export const SERVER_RULES: OptionRules<ServerOptions> = {
+  host: option.object,
+  config: option.object,
+  log: option.object,
+  configFile: option.text,
+  onShutdown: option.callback,
+  onRestart: option.callback,
+  electionPolicy: option.nested({}),
+  instruments: option.nested({}),
+};
 
 /** `starting`: the data are not loaded yet. */
 export type ServerState = 'new' | 'starting' | 'running' | 'stopping' | 'over';

@@ -4,6 +4,7 @@
 
 import type { AppendOnlyPort, ShutdownRequest } from '@slotmesh/commands';
 import { CommandProcessor, type Ports } from '@slotmesh/commands/internal';
+import { readOptions } from '@slotmesh/crc16-slots/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
 import { MemoryKeyspace } from '@slotmesh/keyspace/internal';
 import { Clients } from './clients/clients.ts';
@@ -39,7 +40,13 @@ import { StartError, unsavedTable } from './runtime/start-error.ts';
 import { Turn } from './runtime/turn.ts';
 import { LinkSecurity } from './security/link-security.ts';
 import { repeatedPort } from './security/node-ports.ts';
-import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
+import {
+  SERVER_RULES,
+  type ServerOptions,
+  type ServerParts,
+  type ServerState,
+  type Started,
+} from './server-parts.ts';
 import { Shutdown } from './shutdown.ts';
 import { KeyUpkeep } from './upkeep/key-upkeep.ts';
 import { TrafficRates } from './upkeep/traffic-rates.ts';
@@ -86,7 +93,8 @@ export class Server implements ServerParts {
   #earlyStops: (() => void)[] | null = null;
   #secondAtMs = 0;
 
-  constructor(options: ServerOptions) {
+  constructor(given: ServerOptions) {
+    const options = readOptions(SERVER_RULES, given);
     const { host, config, log, instruments = {} } = options;
     this.#options = options;
     this.#host = host;

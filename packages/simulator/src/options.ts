@@ -3,6 +3,7 @@
 
 import type { ClusterOptions } from '@slotmesh/cluster-core';
 import type { CommandGroup } from '@slotmesh/command-table';
+import { type OptionRules, option } from '@slotmesh/crc16-slots/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
 
 /**
@@ -126,3 +127,38 @@ export interface SimulationOptions {
   /** Strikes and actions that are left out, as the log numbers them: 'partition#3', 'operator#12'. */
   readonly masked: readonly string[];
 }
+
+/** The check of each option. */
+export const OPTION_RULES: OptionRules<SimulationOptions> = {
+  seed: option.number,
+  judge: option.oneOf(['nodes', 'clients', 'disk', 'durable']),
+  start: option.oneOf(['meet', 'files']),
+  appendfsync: option.oneOf(['always', 'everysec', 'no']),
+  ordeal: option.text,
+  nodes: option.amount,
+  voters: option.amount,
+  machines: option.amount,
+  faultyMs: option.amount,
+  busyThresholdMs: option.amount,
+  databases: option.amount,
+  join: option.flag,
+  standalone: option.flag,
+  codec: option.flag,
+  secret: option.flag,
+  durable: option.flag,
+  singleShard: option.flag,
+  configured: option.flag,
+  extensions: option.flag,
+  directives: option.nested({}),
+  applications: option.nested({}),
+  cluster: option.object,
+  replication: option.object,
+  delay: option.object,
+  clockRate: option.object,
+  disk: option.object,
+  beyond: option.object,
+  faults: option.object,
+  operators: option.object,
+  workloads: option.object,
+  masked: option.object,
+};

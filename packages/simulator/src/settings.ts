@@ -2,9 +2,10 @@
 // frequent and another rare, because what all of them together hide, two of them alone may show. Each option is drawn from a stream of its
 // own: setting one by hand leaves the others as they were. The command line can express all settings, so one command repeats any run.
 
+import { readOptions } from '@slotmesh/crc16-slots/internal';
 import { drawActor } from './driver.ts';
 import { judgeOf } from './judges.ts';
-import type { Assumption, SimulationOptions } from './options.ts';
+import { type Assumption, OPTION_RULES, type SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
 import { SECRET_FAULT_NAMES } from './world/directives.ts';
@@ -17,10 +18,11 @@ const ASSUMPTIONS: readonly Assumption[] = ['tcp', 'disk', 'bus'];
 /** The options of that seed, but for those that are given. `mayReplicate`: false = nobody has replicas in the beginning. */
 export function optionsOf(
   seed: number,
-  overrides: Partial<SimulationOptions> = {},
+  given: Partial<SimulationOptions> = {},
   registry: Registry = REGISTRY,
   mayReplicate = true,
 ): SimulationOptions {
+  const overrides = readOverrides(given);
   const draw = (name: string): Dice => stream(seed, `options/${name}`);
   // Mostly small clusters: what goes wrong needs few nodes, and few are fast.
   const nodes = overrides.nodes ?? Math.round(draw('nodes').logarithmic(2, 16));
@@ -252,4 +254,14 @@ function chosen<T extends { readonly name: string }>(
 function checkRange(what: string, value: number | undefined, min: number, max: number): void {
   if (value === undefined || (Number.isInteger(value) && value >= min && value <= max)) return;
   throw new SettingsError(`${what} must be a whole number from ${min} to ${max}, not ${value}`);
+}
+
+/** Leaves out what is undefined, because it would replace a drawn option. */
+function readOverrides(given: Partial<SimulationOptions>): Partial<SimulationOptions> {
+  try {
+    const entries = Object.entries(readOptions(OPTION_RULES, given));
+    return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+  } catch (error) {
+    throw error instanceof TypeError ? new SettingsError(error.message) : error;
+  }
 }

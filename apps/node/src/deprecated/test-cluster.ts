@@ -4,7 +4,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+import {
+  BUS_PORT_OFFSET,
+  type OptionRules,
+  option,
+  readOptions,
+} from '@slotmesh/crc16-slots/internal';
 import { findDirective, StartError } from '@slotmesh/server';
 import { Config } from '../config/config.ts';
 import { formCluster } from '../forming/form-cluster.ts';
@@ -30,6 +35,14 @@ export interface TestClusterOptions {
   readonly timeoutMs?: number;
 }
 
+const RULES: OptionRules<TestClusterOptions> = {
+  primaries: option.amount,
+  replicas: option.amount,
+  timeoutMs: option.amount,
+  directives: option.nested({}),
+  log: option.callback,
+};
+
 /** @deprecated Use `TestCluster` of `slotmesh/testing`. */
 export interface TestCluster {
   /**
@@ -53,7 +66,8 @@ export interface TestCluster {
  * Starts a cluster, and resolves when all its nodes agree and serve all slots.
  * @deprecated Use `startCluster` of `slotmesh/testing`.
  */
-export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+export async function startCluster(given: TestClusterOptions = {}): Promise<TestCluster> {
+  const options = readOptions(RULES, given);
   const cluster = new LocalTestCluster(options);
   try {
     await cluster.start(options.primaries ?? 3, options.replicas ?? 0);

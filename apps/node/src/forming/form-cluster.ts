@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { createTlsClient, ServerConnection, type TlsSettings } from '@slotmesh/connect';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { slotShare } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions, slotShare } from '@slotmesh/crc16-slots/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { infoOf, textOf } from '@slotmesh/resp/internal';
 import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/slot-migration';
@@ -43,6 +43,15 @@ export interface FormOptions {
   readonly signal?: AbortSignal;
 }
 
+const RULES: OptionRules<FormOptions> = {
+  replicas: option.amount,
+  timeoutMs: option.number,
+  durable: option.flag,
+  password: option.textOrNumber,
+  tls: option.objectOrTrue,
+  signal: option.object,
+};
+
 /** The nodes did not agree in time. */
 export class AgreementError extends Error {
   override readonly name = 'AgreementError';
@@ -60,8 +69,9 @@ const MESH_MAX = 12;
  */
 export async function formCluster(
   nodes: readonly NodeEndpoint[],
-  options: FormOptions,
+  given: FormOptions,
 ): Promise<FormedNode[]> {
+  const options = readOptions(RULES, given);
   const tls = createTlsClient(options.tls, nodes);
   const login = loginCommands({ password: options.password });
   const clients: ServerConnection[] = [];

@@ -2,6 +2,7 @@
 // handler for uncaught exceptions. Its timers do not keep the process alive.
 
 import { randomBytes } from 'node:crypto';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Logger, type LogLevel } from '@slotmesh/io';
 import { NodeTime } from '@slotmesh/io/internal';
 import { useLatin1Codec } from '@slotmesh/resp';
@@ -26,6 +27,13 @@ export interface GuestOptions {
   readonly wrapFiles?: (real: HostFiles, time: HostTime) => HostFiles;
 }
 
+const RULES: OptionRules<GuestOptions> = {
+  config: option.object,
+  writeLog: option.callback,
+  files: option.callback,
+  wrapFiles: option.callback,
+};
+
 /** A server that leaves its process alone. Applications use it through `open` of the package `slotmesh`. */
 export class GuestNode {
   readonly server: Server;
@@ -34,7 +42,8 @@ export class GuestNode {
   readonly #hasFolder: boolean;
   #failure: unknown;
 
-  constructor({ config, writeLog, files, wrapFiles }: GuestOptions) {
+  constructor(options: GuestOptions) {
+    const { config, writeLog, files, wrapFiles } = readOptions(RULES, options);
     const real = new NodeTime(false);
     const time: HostTime = {
       wallMs: () => real.wallMs(),

@@ -36,10 +36,12 @@ function parse(text: unknown): number {
 export type Instant = Date | number | string;
 
 /** Unix milliseconds, whole. Throws a TypeError. */
-export function instantMs(instant: Instant): number {
+export function instantMs(instant: Instant, prefix = ''): number {
   const isTime = types.isDate(instant) || ['number', 'string'].includes(typeof instant);
   const ms = isTime ? new Date(instant).getTime() : Number.NaN;
   if (ms >= 0 && ms <= MS_MAX) return ms;
   const wanted = "a Date, Unix milliseconds, or text such as '2030-01-01T00:00:00Z'";
-  throw new TypeError(`the time must be ${wanted}, from 1970 to 2969, not ${shown(instant)}`);
+  throw new TypeError(
+    `${prefix}the time must be ${wanted}, from 1970 to 2969, not ${shown(instant)}`,
+  );
 }

@@ -109,7 +109,7 @@ function check(
     config: configOf(directives, extensions),
     commands: creatingCommands(data),
     log: (line) => log(printable(line)),
-    startMs: options.now === undefined ? null : instantMs(options.now),
+    startMs: options.now === undefined ? null : instantMs(options.now, 'now: '),
     tls,
     durable,
     primaries,

@@ -3,6 +3,7 @@
 // The new file has two seals and no commands. They name no replication history, so no replica can continue from a later offset. And
 // they record a clean stop, so a primary does not give way to a replica that has the later writes.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { Manifest } from '../manifest.ts';
 import type { AofHistory } from '../seal.ts';
 import { AofWriter } from '../writer.ts';
@@ -19,6 +20,15 @@ export interface RestoreOptions {
   /** 32 random bits. */
   readonly seed: number;
 }
+
+// A Date counts as its number.
+const TIME = option.matching('a time in milliseconds', (value) => !Number.isNaN(Number(value)));
+const RULES: OptionRules<RestoreOptions> = {
+  until: option.nested({ timeMs: TIME, offset: option.number }),
+  stem: option.text,
+  nowMs: TIME,
+  seed: option.number,
+};
 
 /** The new folder, and the data that it has. */
 export interface RestorePlan {
@@ -61,12 +71,14 @@ interface Found extends Pick<RestorePlan, 'stop' | 'damaged'> {
 export function planRestore(
   manifest: Manifest,
   files: AofFiles,
-  options: RestoreOptions,
+  given: RestoreOptions,
 ): RestorePlan | RestoreRefusal {
+  const options = readOptions(RULES, given);
   const timeline = new Timeline(manifest, files);
-  const { until } = options;
-  const outcome =
-    'offset' in until ? findOffset(timeline, until.offset) : findTime(timeline, until.timeMs);
+  const { offset, timeMs }: { offset?: number; timeMs?: number } = options.until ?? {};
+  const end = offset ?? timeMs;
+  if (end === undefined) throw new TypeError('until must have timeMs or offset');
+  const outcome = offset === undefined ? findTime(timeline, end) : findOffset(timeline, end);
   return outcome.kind === 'found' ? planOf(timeline, outcome, options) : outcome;
 }
 

@@ -3,6 +3,7 @@
 
 import type { User } from '@slotmesh/acl';
 import type { Command } from '@slotmesh/command-table';
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
 import { type NameKind, noNames, type OwnNames } from '../names/own-names.ts';
@@ -67,6 +68,20 @@ export interface SessionOptions {
   /** The link to this node's primary: its commands come by `CommandProcessor.executeFromPrimary`. */
   readonly isPrimaryLink?: boolean;
 }
+
+const RULES: OptionRules<SessionOptions> = {
+  id: option.number,
+  nowMs: option.number,
+  address: option.text,
+  localAddress: option.text,
+  isLocal: option.flag,
+  isUnixSocket: option.flag,
+  isTls: option.flag,
+  authenticated: option.flag,
+  isPrimaryLink: option.flag,
+  reply: option.object,
+  transport: option.object,
+};
 
 /** CLIENT REPLY: `skipNext` turns into `skip` for the command that follows, which then turns it `on`. */
 export type ReplyMode = 'on' | 'off' | 'skipNext' | 'skip';
@@ -211,7 +226,8 @@ export class Session {
   /** Channels, patterns and shard channels together. Changed by the PubSub registry only. */
   subscriptionCount = 0;
 
-  constructor(options: SessionOptions) {
+  constructor(given: SessionOptions) {
+    const options = readOptions(RULES, given);
     this.id = options.id;
     this.address = options.address;
     this.localAddress = options.localAddress;

@@ -1,6 +1,8 @@
 // How long to wait before trying again: exponential growth with full jitter, so that a hundred nodes that lost the same
 // peer do not come back in step.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+
 /** @deprecated Retry from `ConnectionHandler.onClosed`, with a delay of your own. */
 export interface BackoffOptions {
   /** Bound of the first wait. */
@@ -8,6 +10,11 @@ export interface BackoffOptions {
   /** Bound of every wait. */
   readonly maxMs: number;
 }
+
+const RULES: OptionRules<BackoffOptions> = {
+  baseMs: option.amount,
+  maxMs: option.amount,
+};
 
 /** @deprecated Retry from `ConnectionHandler.onClosed`, with a delay of your own. */
 export const DEFAULT_BACKOFF: BackoffOptions = { baseMs: 100, maxMs: 5_000 };
@@ -23,7 +30,7 @@ export class Backoff {
     options: BackoffOptions = DEFAULT_BACKOFF,
   ) {
     this.#random = random;
-    this.#options = options;
+    this.#options = readOptions(RULES, options, DEFAULT_BACKOFF);
   }
 
   /** Failures since the last {@link succeeded}. */

@@ -2,6 +2,7 @@
 // opened in time or when nothing has arrived for too long. Health is what the traffic says, not what the socket says: a
 // peer that was cut off silently keeps its socket for hours.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Backoff, type BackoffOptions, DEFAULT_BACKOFF } from './backoff.ts';
 import { BufferedConnection, type CloseReason } from './buffered-connection.ts';
 import { NO_OUTPUT_LIMITS, type OutputLimits } from './output-meter.ts';
@@ -30,6 +31,17 @@ export interface LinkOptions {
   readonly limits?: OutputLimits;
 }
 
+const RULES: OptionRules<LinkOptions> = {
+  host: option.text,
+  localAddress: option.text,
+  port: option.amount,
+  connectTimeoutMs: option.amount,
+  idleTimeoutMs: option.amount,
+  random: option.object,
+  backoff: option.object,
+  limits: option.object,
+};
+
 /** @deprecated Call `Connection.open` again from `onClosed`. */
 export type LinkState = 'connecting' | 'up' | 'waiting' | 'closed';
 
@@ -45,7 +57,7 @@ export class ReconnectingLink {
 
   /** Starts to connect at once. */
   constructor(options: LinkOptions, turnEnd: TurnEnd, handler: LinkHandler) {
-    this.#options = options;
+    this.#options = readOptions(RULES, options);
     this.#turnEnd = turnEnd;
     this.#handler = handler;
     this.#backoff = new Backoff(options.random, options.backoff ?? DEFAULT_BACKOFF);

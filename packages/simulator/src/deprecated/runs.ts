@@ -1,8 +1,9 @@
 // Runs that write a trace and whose worlds have their older members, and results that name their seed.
 
+import { readOptions } from '@slotmesh/crc16-slots/internal';
 import { logEvents } from '../event-log.ts';
 import type { RecordedWorld } from '../history/history.ts';
-import type { SimulationOptions } from '../options.ts';
+import { OPTION_RULES, type SimulationOptions } from '../options.ts';
 import { REGISTRY } from '../registry.ts';
 import { runSeed as run } from '../run-seed.ts';
 import type { Settings, SettingsParts } from '../settings.ts';
@@ -46,7 +47,7 @@ function adapt(parts: RunSeedParts): RunSeedParts {
 /** One run. `run` plays it to its end. */
 export class PublicSimulation extends current.Simulation {
   constructor(options: SimulationOptions, parts: SimulationParts = {}) {
-    super(options, adapt(parts));
+    super(readOptions(OPTION_RULES, options), adapt(parts));
   }
 }
 

@@ -2,6 +2,7 @@
 // CLUSTER NODES and redirections have to agree. The rules are those of
 // `cluster-preferred-endpoint-type` in Redis 7.0.
 
+import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { NodeAddress, NodeIndex } from '../node.ts';
 import type { Topology } from '../topology.ts';
 
@@ -27,6 +28,22 @@ export interface ViewOptions {
   readonly selfOffset?: number;
   /** Primaries that may have an unknown successor, each with the node that CLUSTER SLOTS names first. It names their failed replicas too. */
   readonly doubted?: ReadonlyMap<NodeIndex, NodeIndex>;
+}
+
+const ENDPOINT_TYPES: readonly EndpointType[] = ['ip', 'hostname', 'unknown-endpoint', 'auto'];
+const RULES: OptionRules<ViewOptions> = {
+  endpointType: option.oneOf(ENDPOINT_TYPES),
+  tlsClient: option.flag,
+  ipv6Client: option.flag,
+  nodeClient: option.flag,
+  tlsCluster: option.flag,
+  selfOffset: option.number,
+  doubted: option.object,
+};
+
+/** Each whole view calls this once. The functions for one node do not, because they run per redirection. @throws TypeError */
+export function readViewOptions(options: ViewOptions): ViewOptions {
+  return readOptions(RULES, options);
 }
 
 /**
@@ -78,6 +95,8 @@ export function preferredEndpoint(
       return topology.labelsOf(node).hostname || '?';
     case 'unknown-endpoint':
       return '';
+    default:
+      throw new TypeError(`endpointType must be one of ${ENDPOINT_TYPES.join(', ')}`);
   }
 }
 

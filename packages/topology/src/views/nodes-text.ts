@@ -5,11 +5,12 @@
 import { StatusBit } from '../columns.ts';
 import { NO_NODE, type NodeIndex } from '../node.ts';
 import type { Topology } from '../topology.ts';
-import { clientAddress, clientPort, type ViewOptions } from './endpoint.ts';
+import { clientAddress, clientPort, readViewOptions, type ViewOptions } from './endpoint.ts';
 import { nodesInOrder, replicasInOrder } from './order.ts';
 
 /** CLUSTER NODES: one line per node, each with a line feed. */
-export function clusterNodesText(topology: Topology, options: ViewOptions = {}): string {
+export function clusterNodesText(topology: Topology, given: ViewOptions = {}): string {
+  const options = readViewOptions(given);
   return nodesInOrder(topology)
     .map((node) => `${clusterNodeLine(topology, node, options)}\n`)
     .join('');
@@ -19,8 +20,9 @@ export function clusterNodesText(topology: Topology, options: ViewOptions = {}):
 export function clusterReplicaLines(
   topology: Topology,
   primary: NodeIndex,
-  options: ViewOptions = {},
+  given: ViewOptions = {},
 ): string[] {
+  const options = readViewOptions(given);
   return replicasInOrder(topology, primary).map((node) => clusterNodeLine(topology, node, options));
 }
 

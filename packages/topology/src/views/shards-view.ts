@@ -10,6 +10,7 @@ import {
   clientAddress,
   clientPorts,
   preferredEndpoint,
+  readViewOptions,
   shownOffset,
   type ViewOptions,
 } from './endpoint.ts';
@@ -52,7 +53,8 @@ export interface ShardView {
 /**
  * The shards by their first slot, followed by those without slots. Nodes in handshake are left out.
  */
-export function shardsView(topology: Topology, options: ViewOptions = {}): ShardView[] {
+export function shardsView(topology: Topology, given: ViewOptions = {}): ShardView[] {
+  const options = readViewOptions(given);
   const shards = new Map<string, { id: string; slots: SlotSet; nodes: ShardNode[] }>();
   for (const node of nodesInOrder(topology)) {
     if (topology.hasStatus(node, StatusBit.handshake)) continue;

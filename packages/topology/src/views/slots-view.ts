@@ -7,6 +7,7 @@ import {
   clientPort,
   endpointTypeOf,
   preferredEndpoint,
+  readViewOptions,
   shownOffset,
   type ViewOptions,
 } from './endpoint.ts';
@@ -37,7 +38,8 @@ export interface SlotsEntry {
  * left out, except those of a doubted primary: its clients may know no other node to ask.
  * The result changes only with {@link Topology.revision} and the options.
  */
-export function slotsView(topology: Topology, options: ViewOptions = {}): SlotsEntry[] {
+export function slotsView(topology: Topology, given: ViewOptions = {}): SlotsEntry[] {
+  const options = readViewOptions(given);
   const entries: SlotsEntry[] = [];
   const followers = followersInOrder(topology);
   addPossibleSuccessors(topology, followers, options.doubted?.keys() ?? []);
