@@ -18,6 +18,7 @@ const OWN_VALUES: Table = {
   playground: ['SlotRangeError'],
   'proxy-core': ['RouterError'],
   server: ['AofError', 'ExtensionError', 'LineError', 'NodesConfError'],
+  // A caller's SlotSet would only look different in a log, a trace or a hash.
   simulator: ['BusDecodeError', 'BusEncodeError', 'NodesConfError', 'SlotRangeError', 'SlotSet'],
   'slot-migration': ['SlotRangeError'],
   'apps/cluster': ['AdminError', 'ConnectionError', 'PlanError', 'SlotRangeError', 'SlotSet'],

@@ -8,7 +8,7 @@ import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import { parseClusterNodes } from '@slotmesh/nodes-conf';
 import * as resp from '@slotmesh/resp';
 import { ConfigFileError, loadConfigText } from '@slotmesh/server';
-import { InvariantError, optionsOf, Simulation, World } from '@slotmesh/simulator';
+import { ClusterWorld, InvariantError, optionsOf, Simulation } from '@slotmesh/simulator';
 import {
   type ClusterReply,
   type ClusterTask,
@@ -60,7 +60,9 @@ it('names the line that the Config of another copy refuses', () => {
 
 it('takes the world of another copy for a cluster', () => {
   const { REGISTRY: registry } = commonJs('simulator');
-  expect(new Simulation(optionsOf(1, { nodes: 2 }), { registry }).world).toBeInstanceOf(World);
+  expect(new Simulation(optionsOf(1, { nodes: 2 }), { registry }).world).toBeInstanceOf(
+    ClusterWorld,
+  );
 });
 
 type Send = (words: string[]) => Promise<unknown>;
