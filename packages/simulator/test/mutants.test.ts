@@ -18,6 +18,7 @@ import {
 import { type Found, isFound, MutantPool } from '../mutants/search.ts';
 import { typeErrors } from '../mutants/type-check.ts';
 import { WIDER_EXEMPTIONS } from '../mutants/wider-exemptions.ts';
+import { tuneEngine } from '../src/cli/engine.ts';
 import { getOrAdd } from '../src/collections.ts';
 import './support/built.ts';
 import { EXEMPTIONS } from './support/exemptions.ts';
@@ -57,6 +58,7 @@ const HIDDEN = EXEMPTIONS.flatMap(({ name, mutants }) => {
 const TIMEOUT_MS = 3_600_000;
 
 let pool: MutantPool;
+beforeAll(tuneEngine);
 beforeAll(async () => {
   pool = new MutantPool(await buildMutants([...MUTANTS, ...HIDDEN]), THREADS);
 });

@@ -3,7 +3,11 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Invariant, RunResult, SimulationOptions } from '../src/index.ts';
-import { logEvents, optionsOf, REGISTRY, Simulation } from '../src/index.ts';
+import { useBundle } from './support/bundled.ts';
+
+const { index } = await useBundle();
+const { logEvents, optionsOf, REGISTRY, Simulation }: typeof import('../src/index.ts') =
+  await import(index.href);
 
 /** With forming and healing that makes about 60 s of virtual time. */
 const FAULTY_MS = 30_000;
