@@ -228,9 +228,10 @@ export class LostWrites implements LostWritesPort {
     const draft = this.#newDraft();
     try {
       const name = fileName(this.#stem, position, yield* wholeCopy(persistence, draft, host.time));
-      yield* draft.finish(this.#pathOf(name));
+      const path = this.#pathOf(name);
+      yield* draft.finish(path);
       this.#listing = null;
-      log.notice(`The whole copy with these writes is in ${this.#pathOf(name)}`);
+      log.notice(`The whole copy with these writes is in ${path}`);
       this.#applyBound(name);
     } catch (error) {
       if (error === CANCELLED) throw error;
