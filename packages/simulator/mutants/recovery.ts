@@ -77,6 +77,12 @@ export const RECOVERY: readonly Mutant[] = [
         find: 'topology.size > 1 &&',
         replace: '',
       },
+      // The voters answer an unknown node as Redis does. Ours would give it no majority.
+      {
+        file: 'gossip/src/receive.ts',
+        find: '!claimsOwnedSlots(context, message.header)',
+        replace: 'true',
+      },
     ],
     script: 'slots-of-a-node-that-was-alone',
   },

@@ -223,6 +223,11 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 780_000_024,
+    settings: { judge: 'nodes' },
+    what: 'C11: a primary was replaced in the turn of a write, which still left for its replica',
+  },
+  {
     seed: 773_000_302,
     settings: { judge: 'nodes' },
     what: 'L8: all nodes had forgotten a dead primary on purpose, and it got no MEET',

@@ -16,6 +16,7 @@ export function watchNode(
   const isKnown = (): boolean => node.life > life;
   /** Up to where the stream of the primary has arrived. */
   let receivedOffset = 0;
+  let wasPrimary = false;
   let writtenOffset = -1;
   /** At the end of the last batch. */
   let id = '';
@@ -76,7 +77,10 @@ export function watchNode(
       },
       wrote() {
         const { replication, position } = node;
-        if (!isKnown() || !replication.isPrimary || position.offset === writtenOffset) return;
+        // The writes of the turn in which a primary is replaced still leave for its replicas.
+        const mayHaveWritten = wasPrimary || replication.isPrimary;
+        wasPrimary = replication.isPrimary;
+        if (!isKnown() || !mayHaveWritten || position.offset === writtenOffset) return;
         writtenOffset = position.offset;
         tell('wrote', node, position);
       },
