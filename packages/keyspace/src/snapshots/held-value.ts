@@ -5,8 +5,21 @@ import { BLOCK_UNITS_MAX, copyBytes, UNIT_BYTES } from '@slotmesh/arena';
 
 const PAGE_BYTES: number = 32 * 1024;
 
+/** A holder may come from another copy of this package than the keyspace, so they share neither private members nor variables. */
+interface Holder {
+  copyPages(start: number, end: number): void;
+  count(bytes: number): void;
+}
+
 /** The holders of each buffer. A buffer keeps its identity when its key is renamed or moves to another database. */
-const HOLDERS = new WeakMap<Uint8Array, HeldValue[]>();
+type Holders = WeakMap<Uint8Array, Holder[]>;
+
+/** A property of the ArrayBuffer. One of the view would change its shape, and slow down all code that reads bytes. */
+const HOLDERS = Symbol.for('slotmesh.holders');
+
+function holdersIn({ buffer }: Uint8Array): Holders | undefined {
+  return (buffer as { [HOLDERS]?: Holders })[HOLDERS];
+}
 
 /** A string of a snapshot that can be read later, whatever happens to its key. */
 export class HeldValue {
@@ -18,6 +31,11 @@ export class HeldValue {
   readonly #meter: { heldBytes: number };
   /** Copies of changed pages, by their number. */
   readonly #pages = new Map<number, Uint8Array>();
+  readonly #holders: Holders;
+  readonly #holder: Holder = {
+    copyPages: (start, end) => this.#copyPages(start, end),
+    count: (bytes) => this.#count(bytes),
+  };
   #heldBytes = 0;
 
   /**
@@ -28,26 +46,28 @@ export class HeldValue {
     this.length = length;
     this.#buffer = buffer;
     this.#meter = meter;
-    HOLDERS.set(buffer, [...(HOLDERS.get(buffer) ?? []), this]);
+    this.#holders = holdersIn(buffer) ?? new WeakMap();
+    Object.defineProperty(buffer.buffer, HOLDERS, { value: this.#holders });
+    this.#holders.set(buffer, [...(this.#holders.get(buffer) ?? []), this.#holder]);
   }
 
   /** Call this before `buffer[start, end)` changes. */
   static beforeChange(buffer: Uint8Array, start: number, end: number): void {
-    const holders = HOLDERS.get(buffer);
-    if (holders !== undefined) for (const holder of holders) holder.#copyPages(start, end);
+    const holders = holdersIn(buffer)?.get(buffer);
+    if (holders !== undefined) for (const holder of holders) holder.copyPages(start, end);
   }
 
   /** Whether a holder may still read `buffer`, which a key has. @internal */
   static isHeld(buffer: Uint8Array): boolean {
-    return HOLDERS.has(buffer);
+    return holdersIn(buffer)?.has(buffer) ?? false;
   }
 
   /** Call this when no key has `buffer` any more. */
   static dropped(buffer: Uint8Array): void {
-    const holders = HOLDERS.get(buffer);
+    const holders = holdersIn(buffer)?.get(buffer);
     if (holders === undefined) return;
-    HOLDERS.delete(buffer);
-    for (const holder of holders) holder.#count(buffer.length);
+    holdersIn(buffer)?.delete(buffer);
+    for (const holder of holders) holder.count(buffer.length);
   }
 
   /** The bytes from `start` to `end` as they were. Valid until the keyspace changes. */
@@ -66,9 +86,10 @@ export class HeldValue {
   }
 
   release(): void {
-    const others = HOLDERS.get(this.#buffer)?.filter((holder) => holder !== this) ?? [];
-    if (others.length > 0) HOLDERS.set(this.#buffer, others);
-    else HOLDERS.delete(this.#buffer);
+    const others =
+      this.#holders.get(this.#buffer)?.filter((holder) => holder !== this.#holder) ?? [];
+    if (others.length > 0) this.#holders.set(this.#buffer, others);
+    else this.#holders.delete(this.#buffer);
     this.#pages.clear();
     this.#count(-this.#heldBytes);
   }
