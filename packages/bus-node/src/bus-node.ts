@@ -22,6 +22,11 @@ export interface BusNode extends EventEmitter<BusNodeEvents> {
   readonly id: string;
   /** All nodes that gossip has named so far, with this one. */
   readonly nodes: readonly NodeInfo[];
+  /**
+   * CLUSTER FORGET at this node. Redis 7.0 does not pass that command on; newer servers do, and obey this call too.
+   * Returns false for an unknown id, for this node and its primary, and after `close`.
+   */
+  forget(id: string): boolean;
   /** Stops at once. The cluster lists this node as failed until it returns, or until CLUSTER FORGET. */
   close(): void;
 }
@@ -135,6 +140,12 @@ class Driver extends EventEmitter<BusNodeEvents> implements BusNode {
     return [...viewOf(this.#core.topology).values()];
   }
 
+  forget(id: string): boolean {
+    if (this.#stage === 'closed' || !this.#remove(id)) return false;
+    this.#turn({ kind: 'tick' });
+    return true;
+  }
+
   close(): void {
     if (this.#stage === 'closed') return;
     this.#stage = 'closed';
@@ -146,6 +157,32 @@ class Driver extends EventEmitter<BusNodeEvents> implements BusNode {
 
   #nowMs(): number {
     return Math.floor(this.#parts.host.time.wallMs());
+  }
+
+  #remove(id: string): boolean {
+    const { topology } = this.#core;
+    if (typeof id !== 'string' || topology.find(id) === NO_NODE) return false;
+    this.#core.execute(this.#nowMs(), { kind: 'forget', id }, this.#effects);
+    return topology.find(id) === NO_NODE;
+  }
+
+  /** For a minute after a MEET, gossip ignores bans of that node, because an operator wants it back. No operator has ordered ours. */
+  #obeyBans(input: ClusterInput): void {
+    if (input.kind !== 'message' || !('extensions' in input.message)) return;
+    if (!this.#core.isLinkOfMember(input.link)) return;
+    for (const one of input.message.extensions)
+      if (one.kind === 'forgottenNode') this.#remove(one.node);
+  }
+
+  /**
+   * Gossip could bring back a node that the servers have forgotten, and the cluster needs it only from a voter. A MEET keeps it:
+   * without gossip it would end a ban of this node.
+   */
+  #send({ link, message }: Extract<ClusterEffect, { kind: 'send' }>): void {
+    const { topology } = this.#core;
+    const isQuiet =
+      (message.kind === 'ping' || message.kind === 'pong') && !topology.isVoter(topology.self);
+    this.#bus.send(link, isQuiet ? { ...message, gossip: [] } : message);
   }
 
   #checkSeed(): void {
@@ -225,6 +262,7 @@ class Driver extends EventEmitter<BusNodeEvents> implements BusNode {
     if (this.#stage === 'closed') return;
     const nowMs = this.#nowMs();
     this.#core.step(nowMs, input, this.#effects);
+    this.#obeyBans(input);
     this.#guardShard(nowMs);
     this.#core.settle(nowMs, this.#effects);
     const effects = this.#effects.splice(0);
@@ -235,7 +273,7 @@ class Driver extends EventEmitter<BusNodeEvents> implements BusNode {
       return;
     }
     for (const effect of effects) {
-      if (effect.kind === 'send') this.#bus.send(effect.link, effect.message);
+      if (effect.kind === 'send') this.#send(effect);
       else if (effect.kind === 'connect') this.#bus.connect(effect.link, effect.address);
       else if (effect.kind === 'disconnect') this.#bus.disconnect(effect.link);
       else if (effect.kind === 'notice' && effect.notice.kind === 'electionWon') this.#elected();

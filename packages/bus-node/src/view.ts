@@ -21,7 +21,7 @@ export interface BusNodeEvents {
   join: [node: NodeInfo];
   fail: [node: NodeInfo];
   recover: [node: NodeInfo];
-  /** An operator has removed the node with CLUSTER FORGET. */
+  /** An operator has removed the node with CLUSTER FORGET, or the program with `forget`. */
   leave: [node: NodeInfo];
   /** The node owns other slots than before. */
   slots: [node: NodeInfo];

@@ -1,7 +1,7 @@
 // What keeps a node without data from harming a cluster. scripts/test/readme-jobs.ts has its events and an election.
 
 import { once } from 'node:events';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { eventually } from '../../../scripts/testing/eventually.ts';
@@ -63,6 +63,47 @@ describeWithReference('a node on the bus of Valkey', () => {
     expect(second.nodes.map((node) => node.id)).toEqual([id, first.id]);
     await follows('-');
     expect((await myself(primary)).slots).toBe('0-16383');
+  });
+
+  it('drops its seed as soon as the cluster forgets that', async () => {
+    const { primary, other, id, options } = await setUp('--cluster-blacklist-ttl', '20');
+    await introduce([primary, other]);
+    const node = forTest(await joinBus(options));
+    await eventually('all know each other', async () => {
+      expect(node.nodes).toHaveLength(3);
+      expect(await other.text('CLUSTER', 'NODES')).toContain(node.id);
+    });
+    await primary.kill();
+    const left = once(node, 'leave');
+    await other.call('CLUSTER', 'FORGET', id);
+    expect(await left).toMatchObject([{ id }]);
+  });
+
+  it('forgets a node on request, and saves that', async () => {
+    const { id, options } = await setUp();
+    const node = forTest(await joinBus(options));
+    expect([node.id, 'unknown', id].map((one) => node.forget(one))).toEqual([false, false, true]);
+    expect(node.nodes).toMatchObject([{ id: node.id }]);
+    expect(readFileSync(join(options.dir, 'bus-node.conf'), 'utf8')).not.toContain(id);
+  });
+
+  it('does not gossip a forgotten node back', async () => {
+    // Without a ban, Valkey does not pass FORGET on.
+    const { primary, other, options } = await setUp('--cluster-blacklist-ttl', '0');
+    await introduce([primary, other]);
+    const { id } = await myself(other);
+    const node = forTest(await joinBus({ ...options, nodeTimeoutMs: 500 }));
+    await eventually('it knows all', async () => expect(node.nodes).toHaveLength(3));
+    await other.kill();
+    await primary.call('CLUSTER', 'FORGET', id);
+    const pings = async () =>
+      Number(/ping_received:(\d+)/.exec(await primary.text('CLUSTER', 'INFO'))?.[1] ?? 0);
+    const before = await pings();
+    await eventually('it has pinged', async () =>
+      expect(await pings()).toBeGreaterThan(before + 8),
+    );
+    expect(node.nodes).toHaveLength(3);
+    expect(await clusterNodes(primary)).toHaveLength(2);
   });
 
   it('does not merge two clusters', async () => {
