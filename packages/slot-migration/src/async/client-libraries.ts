@@ -53,6 +53,8 @@ interface Ioredis extends Connectable {
 interface IoredisCluster {
   nodes(): Ioredis[];
   ping(): Promise<unknown>;
+  on(event: '+node', listener: () => void): unknown;
+  off(event: '+node', listener: () => void): unknown;
 }
 
 interface NodeRedis extends Connectable {
@@ -77,9 +79,7 @@ export async function nodeClientsOf(client: unknown, timeoutMs: number): Promise
     names.every((name) => name in Object(value));
   let found: Promise<NodeClient[]>[];
   if (has<IoredisCluster>(client, 'nodes', 'ping')) {
-    // A new client learns its nodes before its first command. A refusal of that command does not matter.
-    const list = () => client.nodes().map(ofIoredis);
-    found = [within(timeoutMs, client.ping()).then(list, list)];
+    found = [nodesOfIoredis(client, timeoutMs)];
   } else if (has<NodeRedisCluster>(client, 'nodeClient', 'masters')) {
     const open = async (node: unknown) => [ofNodeRedis(await client.nodeClient(node))];
     found = client.masters.map((node) => within(timeoutMs, open(node)).catch(() => []));
@@ -88,11 +88,27 @@ export async function nodeClientsOf(client: unknown, timeoutMs: number): Promise
   } else if (has<NodeRedis>(client, 'duplicate', 'options', 'destroy')) {
     return [ofNodeRedis(client)];
   } else {
-    throw new TypeError('client must be a client of ioredis, or of node-redis 5 or later');
+    let given = '';
+    if ('then' in Object(client)) given = ', not a promise: await it';
+    if ('totalClients' in Object(client)) given = ', not a pool: use createClient';
+    throw new TypeError(`client must be a client of ioredis, or of node-redis 5 or later${given}`);
   }
   const clients = (await Promise.all(found)).flat();
   if (clients.length > 0) return clients;
   throw new MigrationError('NODE_UNREACHABLE', 'the client is not connected to any node');
+}
+
+async function nodesOfIoredis(client: IoredisCluster, timeoutMs: number): Promise<NodeClient[]> {
+  // The client drops the nodes that it cannot use. A duplicate of one of them reveals the cause, such as a wrong password.
+  let tried = client.nodes();
+  const remember = () => {
+    tried = client.nodes();
+  };
+  client.on('+node', remember);
+  // A new client learns its nodes before its first command. A refusal of that command does not matter.
+  await within(timeoutMs, client.ping()).catch(() => undefined);
+  client.off('+node', remember);
+  return (client.nodes().length > 0 ? client.nodes() : tried).map(ofIoredis);
 }
 
 function ofIoredis(client: Ioredis): NodeClient {

@@ -29,6 +29,13 @@ const RULES: OptionRules<
   timeLimitMs: option.matching('given as signal: AbortSignal.timeout(ms)', () => false),
 };
 
+const NAMES: Record<keyof MigrateSlotsOptions | keyof typeof RULES, unknown> = {
+  ...RULES,
+  ...{ slots: true, to: true, credentials: true, keyByKey: true, replaceKeys: true },
+  ...{ keysPerMigrate: true, keysPerSecond: true, slotsAtOnce: true },
+  ...{ patienceMs: true, replyTimeoutMs: true, migrateTimeoutMs: true },
+};
+
 /**
  * Moves slots to a primary while clients use them, and resolves when that primary has them all. It opens and closes connections of its
  * own, with the settings of `client`. After a failure or an abort, the same call continues the work.
@@ -41,10 +48,16 @@ export async function migrateSlots(
   options: MigrateSlotsOptions,
 ): Promise<MigrationProgress> {
   const { signal, onProgress, onNote } = readOptions(RULES, options);
+  refuseUnknown(options ?? {}, NAMES);
   const slots = slotsOf(options?.slots);
   if (typeof options.to !== 'string') throw new TypeError('to must be a node id or host:port');
   // This checks the limits before the client is used.
   const { replyTimeoutMs } = new Run({ ...options, seeds: [] }).limits;
+  if (options.credentials) {
+    refuseUnknown(options.credentials, { user: true, password: true }, 'credentials.');
+    if ((options.credentials.password ?? null) === null)
+      throw new TypeError('credentials must have a password');
+  }
   if (signal?.aborted) throw signal.reason;
 
   const clients = await nodeClientsOf(client, replyTimeoutMs);
@@ -81,9 +94,19 @@ export async function migrateSlots(
   return { ...run.meter.progress, problem: null };
 }
 
+/** An ignored option, such as `dryRun`, would move slots against the caller's will. */
+function refuseUnknown(given: object, known: object, path = ''): void {
+  const name = Object.keys(given).find((one) => !Object.hasOwn(known, one));
+  if (name !== undefined) throw new TypeError(`The option ${path}${name} does not exist`);
+}
+
 function slotsOf(slots: MigrateSlotsOptions['slots']): SlotSet {
   try {
-    return typeof slots === 'string' ? SlotSet.parse(slots) : SlotSet.from([...slots]);
+    // The bytes of a text would pass for numbers of slots.
+    if (Object(slots).BYTES_PER_ELEMENT === 1) throw new TypeError('bytes are not slots');
+    if (typeof slots !== 'string') return SlotSet.from([...slots]);
+    if (!/\d/.test(slots)) throw new TypeError('the text names no slot');
+    return SlotSet.parse(slots);
   } catch (cause) {
     const message = "slots must be ranges such as '0-99', or a list of numbers from 0 to 16383";
     throw new TypeError(message, { cause });

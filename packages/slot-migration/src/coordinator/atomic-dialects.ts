@@ -2,9 +2,8 @@
 // between the nodes, and Redis 8.4 has its own. So both nodes have to be of one product.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { Reply } from '@slotmesh/resp';
 import type { ClusterAccess, Command, Order } from './cluster-access.ts';
-import { fieldsOf, infoOf, textOf } from './replies.ts';
+import { infoOf, recordsOf, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
 import { type ServerKind, serverKindOf } from './server-kind.ts';
 import type { ClusterReply, ClusterTask } from './task.ts';
@@ -57,7 +56,7 @@ const MIGRATESLOTS: AtomicDialect = {
       name: field('name'),
       slots: SlotSet.parse(field('slot_ranges')),
       state: STATES.get(field('state')) ?? 'running',
-      message: field('message'),
+      message: field('message').trim().replace(/\.$/, ''),
       keysDone: Number(field('keys_done')),
     };
   },
@@ -75,7 +74,7 @@ const MIGRATION_IMPORT: AtomicDialect = {
       name: field('id'),
       slots: SlotSet.parse(field('slots')),
       state: STATES.get(field('state')) ?? 'running',
-      message: field('last_error'),
+      message: field('last_error').trim(),
       keysDone: 0,
     };
   },
@@ -97,8 +96,7 @@ export function commonDialect(source: ServerKind, target: ServerKind): AtomicDia
 
 /** The migrations in a reply to `dialect.list`. An error has none. */
 export function jobsOf(dialect: AtomicDialect, reply: ClusterReply): AtomicJob[] {
-  if (!Array.isArray(reply)) return [];
-  return (reply as Reply[]).map(fieldsOf).flatMap((fields) => {
+  return recordsOf(reply).flatMap((fields) => {
     return dialect.jobOf((name) => textOf(fields.get(name))) ?? [];
   });
 }

@@ -9,7 +9,7 @@ import { briefly } from '../plan/wording.ts';
 import { type AtomicDialect, type AtomicJob, isRunning, jobsOf } from './atomic-dialects.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
-import { isFailure } from './replies.ts';
+import { isFailure, recordsOf, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
 import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
 import { requireOwner, type SlotMove } from './slot-mover.ts';
@@ -52,7 +52,8 @@ export function* moveAtomically(
         }
         // The target may be about to fail over. Nothing was copied, so only the time for attempts is limited.
         if (!job.message.startsWith('Unable to connect')) failures++;
-        throw failureOf(job, cluster.nameOf(leader), failures);
+        const message = yield* causeOf(cluster, dialect, job, target);
+        throw failureOf({ ...job, message }, cluster.nameOf(leader), failures);
       }
       yield* awaitSpread(cluster, slots, target);
     }
@@ -121,6 +122,20 @@ function* follow(
     yield* cluster.command(leader, [dialect.cancel(job)]);
   }
   return job;
+}
+
+/** A source of Valkey only knows that the target has closed the connection. */
+function* causeOf(
+  cluster: ClusterAccess,
+  { list }: AtomicDialect,
+  { name, message }: AtomicJob,
+  target: string,
+): ClusterTask<string> {
+  if (!message.includes('on the target node')) return message;
+  const [reply] = yield* cluster.exchange([{ node: target, commands: [list] }]);
+  const job = recordsOf(reply).find((fields) => textOf(fields.get('name')) === name);
+  const cause = textOf(job?.get('message')).trim();
+  return cause === '' ? message : `${cluster.nameOf(target)} reports '${cause}'`;
 }
 
 function lost(leader: string): MigrationError {

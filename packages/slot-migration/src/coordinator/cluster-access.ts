@@ -2,7 +2,13 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type CommandArgument, type Reply, ReplyError } from '@slotmesh/resp';
-import { type ClusterView, isReached, ownEntryOf, parseClusterView } from '../plan/cluster-view.ts';
+import {
+  type ClusterView,
+  entryIn,
+  isReached,
+  ownEntryOf,
+  parseClusterView,
+} from '../plan/cluster-view.ts';
 import { readReplies } from './caller-replies.ts';
 import { MigrationError } from './errors.ts';
 import { databasesOf, infoOf, isFailure, textOf } from './replies.ts';
@@ -166,13 +172,16 @@ export class ClusterAccess {
     const candidates = [id, this.#primaryOf.get(id), ...this.#replicasOf(id)];
     const found = candidates.find((one) => one !== undefined && this.views.has(one));
     if (found !== undefined) return found;
-    const isMember = [...this.views.values()].some(({ nodes }) =>
-      nodes.some((one) => one.id === id),
-    );
-    if (!isMember) {
+    const entries = [...this.views.values()].flatMap((view) => entryIn(view, id) ?? []);
+    if (entries.length === 0) {
       throw new MigrationError('PLAN_OUTDATED', `no node of the cluster has the id ${id}`);
     }
-    const message = `${this.nameOf(id)} does not answer, and no replica has replaced it yet. Start it again, or repair the cluster without it`;
+    // After a failover that came before the first look, no table says which node was its replica.
+    const advice = entries.some(({ slots }) => slots.count > 0)
+      ? 'no replica has replaced it yet. Start it again, or repair the cluster without it'
+      : `has no slots. Start it again, or name the primary that has replaced it: one of ${this.primaryNames}`;
+    const reason = this.silences.has(id) ? ` (${this.silences.get(id)})` : '';
+    const message = `${this.nameOf(id)} does not answer${reason}, and ${advice}`;
     throw new MigrationError('NODE_UNREACHABLE', message);
   }
 
@@ -190,6 +199,11 @@ export class ClusterAccess {
   nameOf(id: string): string {
     const [address] = this.#candidatesOf(id);
     return address === undefined ? id : addressText(address);
+  }
+
+  /** The addresses of the primaries that answer, for operators. */
+  get primaryNames(): string {
+    return [...this.views.keys()].map((id) => this.nameOf(id)).join(', ');
   }
 
   /** Replaces all ids in a text by addresses. */

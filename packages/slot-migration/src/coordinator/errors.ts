@@ -25,6 +25,8 @@ export type MigrationErrorCode =
   | 'INCOMPATIBLE_DATA'
   /** Source and target have the same key with different values. */
   | 'KEY_CONFLICT'
+  /** A node has restarted or failed over during the migration, and slots have fewer keys than before. */
+  | 'KEYS_LOST'
   /** A slot of the plan belongs to a node that is not part of its step. */
   | 'PLAN_OUTDATED'
   /** `planFix` cannot repair a slot without the risk of losing data, because a primary does not answer. */

@@ -1,13 +1,16 @@
 // Brings slots to one primary, from whichever primaries have them.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { ownEntryOf } from '../plan/cluster-view.ts';
 import { briefly } from '../plan/wording.ts';
 import { addressText, type ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { moveAll } from './moves.ts';
+import { withOpenSlots } from './repair.ts';
 import { retry } from './retry.ts';
 import type { Run } from './run.ts';
-import type { SlotMove } from './slot-mover.ts';
+import { shardOf } from './shards.ts';
+import { redirectOpenSlots, type SlotMove } from './slot-mover.ts';
 import type { ClusterTask } from './task.ts';
 
 /** The first round may finish an interrupted migration that takes some of the slots elsewhere. */
@@ -18,10 +21,19 @@ const ROUNDS_MAX = 2;
  * @throws MigrationError
  */
 export function* gatherSlots(run: Run, slots: SlotSet, to: string): ClusterTask<void> {
+  yield* withOpenSlots(run.cluster, gather(run, slots, to));
+}
+
+function* gather(run: Run, slots: SlotSet, to: string): ClusterTask<void> {
   const { cluster } = run;
   yield* cluster.look();
   run.start();
-  const target = primaryNamed(cluster, to);
+  const named = primaryNamed(cluster, to);
+  const target = yield* retry(run, () => replacementOf(cluster, named));
+  if (target !== named) {
+    run.note(`${cluster.nameOf(target)} has replaced ${to}, and gets the slots.`);
+    yield* retry(run, () => redirectOpenSlots(cluster, named, target));
+  }
   function* plan(): ClusterTask<SlotMove[]> {
     yield* cluster.look();
     return run.isStopped() ? [] : missingMoves(cluster, slots, target);
@@ -50,9 +62,20 @@ function primaryNamed(cluster: ClusterAccess, to: string): string {
     const { id, role } = node;
     if (cluster.allViews.has(id) ? cluster.views.has(id) : role === 'primary') return id;
   }
-  const primaries = [...cluster.views.keys()].map((id) => cluster.nameOf(id)).join(', ');
-  const message = `to must name a primary of the cluster (${primaries}), not ${to}`;
+  // A replica is not followed: a primary that gives away its last slot becomes a replica in another shard.
+  const view = node && cluster.allViews.get(node.id);
+  const primary = (view ? ownEntryOf(view) : node)?.primary;
+  const role = primary ? `, which is a replica of ${cluster.nameOf(primary)}` : '';
+  const message = `to must name a primary of the cluster (${cluster.primaryNames}), not ${to}${role}`;
   throw new MigrationError('PLAN_OUTDATED', message);
+}
+
+/** The primary of the shard of a node that does not answer, or else that node. */
+function* replacementOf(cluster: ClusterAccess, id: string): ClusterTask<string> {
+  if (cluster.views.has(id)) return id;
+  const [observer] = cluster.allViews.keys();
+  const shard = yield* shardOf(cluster, observer, id);
+  return [...shard.keys()].find((one) => cluster.slotsOf(one).count > 0) ?? id;
 }
 
 function missingMoves(cluster: ClusterAccess, wanted: SlotSet, to: string): SlotMove[] {

@@ -17,6 +17,7 @@ import type { MigrationLimits } from './limits.ts';
 import type { ProgressMeter } from './progress.ts';
 import { isFailure, textOf } from './replies.ts';
 import { errorOf, isBusyKey } from './reply-errors.ts';
+import { migratePortOf } from './shards.ts';
 import type { ClusterReply, ClusterTask } from './task.ts';
 
 /** The nodes between which the keys of a slot move. */
@@ -54,6 +55,9 @@ export class KeyMover {
   #timeoutMs: number;
   /** The target that has answered last, and when it was asked. */
   #seen: { readonly node: string; readonly atMs: number } | null = null;
+  /** See `migratePortOf`. It holds for one pair of nodes, until the next look at the cluster. */
+  #port: { readonly pair: string; readonly views: unknown; readonly value: number | null } | null =
+    null;
 
   constructor(cluster: ClusterAccess, limits: MigrationLimits, meter: ProgressMeter) {
     this.#cluster = cluster;
@@ -65,6 +69,10 @@ export class KeyMover {
   /** Moves keys until the source has none, or until `isStopped` returns true. The source's keys must have been counted just before. */
   *move({ slot, from, to }: KeyRoute, isStopped: () => boolean): ClusterTask<void> {
     const cluster = this.#cluster;
+    const [pair, views] = [`${from} ${to}`, cluster.views];
+    if (this.#port?.pair !== pair || this.#port.views !== views) {
+      this.#port = { pair, views, value: yield* migratePortOf(cluster, from, to) };
+    }
     for (const database of cluster.databasesWith(from, slot)) {
       yield* this.#moveDatabase({ slot, from, to, database }, isStopped);
       if (database > 0) yield* cluster.command(from, [select(0)]);
@@ -213,7 +221,8 @@ export class KeyMover {
     replace = false,
   ): Command {
     const { replaceKeys, credentials } = this.#limits;
-    const { host, port } = this.#cluster.addressFor(from, to);
+    const { host, port: listed } = this.#cluster.addressFor(from, to);
+    const port = this.#port?.value ?? listed;
     return [
       ...['MIGRATE', host, String(port), '', String(database), String(this.#timeoutMs)],
       ...(replace || replaceKeys ? ['REPLACE'] : []),

@@ -1,7 +1,7 @@
 // The options of a coordinator, checked and with their defaults.
 
 import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
-import { checkAmount, PlanError } from '../plan/errors.ts';
+import { checkAmount, PlanError, shown } from '../plan/errors.ts';
 import type { MigrationProgress } from './progress.ts';
 import type { NodeAddress } from './task.ts';
 
@@ -107,7 +107,10 @@ export function limitsOf(options: CoordinatorOptions): MigrationLimits {
 
 function count(name: string, value: number): number {
   if (Number.isInteger(value) && value > 0) return value;
-  throw new PlanError('INVALID_NUMBER', `${name} must be a whole number from 1 on, not ${value}`);
+  throw new PlanError(
+    'INVALID_NUMBER',
+    `${name} must be a whole number from 1 on, not ${shown(value)}`,
+  );
 }
 
 /** A limit that does not exist if it is not given. */

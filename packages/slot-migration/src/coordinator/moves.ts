@@ -8,9 +8,10 @@ import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { requireExtensions } from './extensions.ts';
 import { copyLibraries } from './libraries.ts';
-import { openSlotsOf, repairSlots } from './repair.ts';
-import { databasesOf, fieldsOf, type Info, infoOf, isFailure, textOf } from './replies.ts';
-import { errorOf } from './reply-errors.ts';
+import { LossWatch } from './loss-watch.ts';
+import { readInfos } from './node-infos.ts';
+import { openSlotsOf, repairSlots, watchOpenSlots, withOpenSlots } from './repair.ts';
+import { databasesOf, fieldsOf, type Info, isFailure, textOf } from './replies.ts';
 import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
 import { readsKeysOf, serverKindOf } from './server-kind.ts';
 import { moveSlots, type SlotMove } from './slot-mover.ts';
@@ -30,16 +31,33 @@ interface CountedMove {
 
 /** See `MigrationCoordinator.move`. Needs a recent look at the cluster. */
 export function* moveAll(parts: MigrationParts, steps: readonly SlotMove[]): ClusterTask<void> {
-  const { cluster } = parts;
+  const watch = new LossWatch(parts);
+  yield* withOpenSlots(parts.cluster, watch.during(moveWatched(parts, steps, watch)));
+}
+
+function* moveWatched(
+  parts: MigrationParts,
+  steps: readonly SlotMove[],
+  watch: LossWatch,
+): ClusterTask<void> {
+  const { cluster, meter } = parts;
   const awaited = yield* awaitAtomicMigrations(parts);
   const open = openSlotsOf(cluster.views.values());
   if (open.count > 0) {
+    yield* retry(parts, () => watchOpenSlots(cluster, watch));
     yield* retry(parts, () => repairSlots(parts, open));
     yield* cluster.look();
   }
-  const moves = yield* retry(parts, () => countMoves(parts, steps, open.union(awaited)));
+  const interrupted = open.union(awaited);
+  const moves = yield* retry(parts, () => countMoves(parts, steps, interrupted));
+  for (const { to, slots } of steps) {
+    const finished = slots.intersection(interrupted).intersection(cluster.slotsOf(to));
+    if (finished.count === 0) continue;
+    meter.expect(new Map([...finished].map((slot) => [slot, 0])));
+    meter.slotsMoved(finished);
+  }
   for (const move of moves) {
-    if (!parts.isStopped() && move.keys.size > 0) yield* moveOne(parts, move);
+    if (!parts.isStopped() && move.keys.size > 0) yield* moveOne(parts, move, watch);
   }
 }
 
@@ -74,8 +92,13 @@ function* countMoves(
   return moves;
 }
 
-function* moveOne(parts: MigrationParts, { from, to, keys }: CountedMove): ClusterTask<void> {
+function* moveOne(
+  parts: MigrationParts,
+  { from, to, keys }: CountedMove,
+  watch: LossWatch,
+): ClusterTask<void> {
   const { cluster, limits } = parts;
+  let receiver = to;
   const [source, target] = yield* retry(parts, function* () {
     const nodes = [from, to].map((id) => cluster.successorOf(id));
     yield* copyLibraries(parts, nodes[0], nodes[1]);
@@ -84,17 +107,22 @@ function* moveOne(parts: MigrationParts, { from, to, keys }: CountedMove): Clust
     const filled = SlotSet.of(...[...keys.keys()].filter((slot) => keys.get(slot) !== 0));
     const databases = [...databasesOf(infos[0]).keys()];
     if (filled.count > 0) yield* requireExtensions(cluster, nodes, filled, databases);
+    watch.expect(nodes, infos, keys);
+    receiver = nodes[1];
     return infos;
   });
   const left = new Map(keys);
   const dialect = commonDialect(serverKindOf(source), serverKindOf(target));
   if (dialect !== null && !limits.isKeyByKey) {
-    for (const slots of splitSlots(keys, keys.size, ATOMIC_GROUP_KEYS)) {
+    const isValkey = serverKindOf(target).product === 'Valkey';
+    for (const group of splitSlots(keys, keys.size, ATOMIC_GROUP_KEYS)) {
       if (parts.isStopped()) return;
+      const slots = isValkey
+        ? yield* retry(parts, () => withoutLeftovers(parts, to, group))
+        : group;
       const refusal = yield* moveAtomically(parts, dialect, { from, to, slots });
       if (refusal !== null) {
-        if (parts.isAtomicOnly) throw new MigrationError('COMMAND_REFUSED', refusal);
-        parts.note(`Moving key by key, because the atomic migration is refused: ${refusal}.`);
+        fallBack(parts, refusal);
         break;
       }
       for (const slot of slots) left.delete(slot);
@@ -103,18 +131,29 @@ function* moveOne(parts: MigrationParts, { from, to, keys }: CountedMove): Clust
   if (left.size > 0) yield* requireKeyByKey(cluster, { from, to, keys: left }, source, target);
   for (const slots of splitSlots(left, limits.slotsAtOnce, GROUP_KEYS)) {
     if (parts.isStopped()) return;
+    watch.addReceiver(receiver);
     yield* moveSlots(parts, { from, to, slots }, parts.isStopped);
   }
 }
 
-/** INFO of each node. Empty for a node that does not allow the command. */
-export function* readInfos(cluster: ClusterAccess, nodes: readonly string[]): ClusterTask<Info[]> {
-  const replies = yield* cluster.exchange(nodes.map((node) => ({ node, commands: [['INFO']] })));
-  return replies.map((reply, i) => {
-    const error = errorOf(reply, cluster.nameOf(nodes[i]), ['INFO']);
-    if (error?.isPassing) throw error;
-    return infoOf(reply);
-  });
+function fallBack({ isAtomicOnly, note }: MigrationParts, refusal: string): void {
+  if (isAtomicOnly) throw new MigrationError('COMMAND_REFUSED', refusal);
+  note(`Moving key by key, because the atomic migration is refused: ${refusal}.`);
+}
+
+/** Valkey 9.1 crashes when it begins an atomic import of a slot of which it has a key. */
+function* withoutLeftovers(
+  parts: MigrationParts,
+  to: string,
+  slots: SlotSet,
+): ClusterTask<SlotSet> {
+  const { cluster } = parts;
+  const target = cluster.successorOf(to);
+  const counts = yield* cluster.countKeys(target, slots.difference(cluster.slotsOf(target)));
+  const filled = SlotSet.from([...counts.keys()].filter((slot) => counts.get(slot) !== 0));
+  if (filled.count > 0)
+    fallBack(parts, `${cluster.nameOf(target)} has leftover keys of slots ${briefly(filled)}`);
+  return slots.difference(filled);
 }
 
 /** Clients of a database that the source uses may write to the slots at any time, so it counts even if the slots have no keys in it. */

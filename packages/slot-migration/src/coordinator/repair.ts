@@ -10,6 +10,8 @@ import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { mayHaveForeignKeys } from './foreign-keys.ts';
 import { copyLibraries } from './libraries.ts';
+import { LossWatch, sumKeys } from './loss-watch.ts';
+import { readInfos } from './node-infos.ts';
 import { errorOf } from './reply-errors.ts';
 import { type MigrationParts, retry } from './retry.ts';
 import type { ClusterTask } from './task.ts';
@@ -19,6 +21,34 @@ export function openSlotsOf(views: Iterable<ClusterView>): SlotSet {
   return SlotSet.from(
     [...views].flatMap(({ migrating, importing }) => [...migrating.keys(), ...importing.keys()]),
   );
+}
+
+/** Runs `work`. If its error names no open slots, it gets those that the nodes have. */
+export function* withOpenSlots<T>(cluster: ClusterAccess, work: ClusterTask<T>): ClusterTask<T> {
+  const open = () => openSlotsOf(cluster.views.values());
+  try {
+    return yield* work;
+  } catch (error) {
+    if (!(error instanceof MigrationError) || error.openSlots.count > 0 || open().count === 0)
+      throw error;
+    try {
+      yield* cluster.look();
+    } catch {
+      // No node answers, so the last look counts.
+    }
+    throw new MigrationError(error.code, error.message, open());
+  }
+}
+
+/** Call this before a repair, which may move the keys of an open slot in either direction. */
+export function* watchOpenSlots(cluster: ClusterAccess, watch: LossWatch): ClusterTask<void> {
+  const open = openSlotsOf(cluster.views.values());
+  const nodes = [...cluster.views.values()]
+    .filter((view) => openSlotsOf([view]).count > 0 || cluster.slotsOf(view.self).intersects(open))
+    .map(({ self }) => self);
+  watch.expect(nodes, yield* readInfos(cluster, nodes), yield* sumKeys(cluster, nodes, open));
+  for (const node of nodes)
+    if (cluster.views.get(node)?.migrating.size === 0) watch.addReceiver(node);
 }
 
 /**
@@ -79,7 +109,9 @@ export function* repairCluster(parts: MigrationParts, options: FixOptions): Clus
   const primaries = [...cluster.views.keys()];
   const empty = primaries.filter((id) => cluster.slotsOf(id).count === 0);
   const source = primaries.find((id) => !empty.includes(id));
-  yield* retry(parts, () => repairAll(parts, options));
+  const watch = new LossWatch(parts);
+  yield* retry(parts, () => watchOpenSlots(cluster, watch));
+  yield* withOpenSlots(cluster, watch.during(retry(parts, () => repairAll(parts, options))));
   if (source === undefined || empty.length === 0) return;
   // Not before: a node may refuse writes while the cluster is down.
   yield* retry(parts, function* () {

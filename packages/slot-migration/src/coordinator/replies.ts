@@ -1,7 +1,7 @@
 // Replies of nodes as text and as fields.
 
-import { ReplyError } from '@slotmesh/resp';
-import type { Info } from '@slotmesh/resp/internal';
+import { type Reply, ReplyError } from '@slotmesh/resp';
+import { fieldsOf, type Info } from '@slotmesh/resp/internal';
 import { type ClusterReply, NoReply } from './task.ts';
 
 export { fieldsOf, type Info, infoOf, textOf } from '@slotmesh/resp/internal';
@@ -9,6 +9,11 @@ export { fieldsOf, type Info, infoOf, textOf } from '@slotmesh/resp/internal';
 /** Whether the node has refused the command, or has not answered. */
 export function isFailure(reply: ClusterReply): reply is NoReply | ReplyError {
   return reply instanceof NoReply || reply instanceof ReplyError;
+}
+
+/** The fields of each item of a list. Any other reply has no items. */
+export function recordsOf(reply: unknown): ReadonlyMap<string, Reply>[] {
+  return Array.isArray(reply) ? reply.map(fieldsOf) : [];
 }
 
 /** The number of keys in each database that has some. */

@@ -112,7 +112,10 @@ export function errorOf(
   const words = command.slice(0, 3).filter((word) => typeof word === 'string');
   const name = words.join(' ');
   if (reply instanceof NoReply) {
-    const message = `${node} does not answer ${name}: ${reply.reason}. Start the node, or let a replica replace it`;
+    const advice = /certificate|\b(SSL|TLS)\b/.test(reply.reason)
+      ? 'Check the TLS settings of the client and the node'
+      : 'Start the node, or let a replica replace it';
+    const message = `${node} does not answer ${name}: ${reply.reason.trim()}. ${advice}`;
     return new MigrationError('NODE_UNREACHABLE', message);
   }
   const isTarget = reply.message.startsWith(TARGET_PREFIX);

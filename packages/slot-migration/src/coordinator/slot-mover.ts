@@ -55,7 +55,10 @@ function* attempt(
   const left = slots.difference(cluster.slotsOf(target));
   requireOwner(cluster, source, left);
   // The target comes first: the source redirects clients to it as soon as the slot is migrating.
-  yield* cluster.command(target, setSlots(left, 'IMPORTING', source));
+  yield* cluster.command(target, [
+    ...setSlots(staleImports(cluster, target, source).intersection(left), 'NODE', source),
+    ...setSlots(left, 'IMPORTING', source),
+  ]);
   yield* cluster.command(source, setSlots(left, 'MIGRATING', target));
   // From now on, new keys are created on the target, so an empty slot stays empty.
   const counts = yield* cluster.countKeys(source, left);
@@ -70,6 +73,29 @@ function* attempt(
   yield* announce(cluster, lost, source, target);
   meter.slotsMoved(slots);
   return true;
+}
+
+/** Redis 7.0 ignores the new owner of a slot that it imports. After a failover of the source, it is down until it is told. */
+function staleImports(cluster: ClusterAccess, target: string, source: string): SlotSet {
+  const view = cluster.views.get(target);
+  const known = view?.nodes.find(({ id }) => id === source)?.slots ?? SlotSet.EMPTY;
+  return SlotSet.from(view?.importing.keys() ?? []).difference(known);
+}
+
+/** Lets the slots that are migrating to a failed node migrate to its successor. */
+export function* redirectOpenSlots(
+  cluster: ClusterAccess,
+  failed: string,
+  successor: string,
+): ClusterTask<void> {
+  for (const [source, { migrating }] of cluster.views) {
+    const open = [...migrating.keys()].filter((slot) => migrating.get(slot) === failed);
+    const slots = SlotSet.from(open)
+      .intersection(cluster.slotsOf(source))
+      .difference(cluster.slotsOf(successor));
+    yield* cluster.command(successor, setSlots(slots, 'IMPORTING', source));
+    yield* cluster.command(source, setSlots(slots, 'MIGRATING', successor));
+  }
 }
 
 function migratingOf(cluster: ClusterAccess, id: string): SlotSet {

@@ -27,5 +27,16 @@ export class PlanError extends Error {
 /** Returns the number. @throws PlanError `INVALID_NUMBER` if it is negative, infinite or not a number. */
 export function checkAmount(name: string, value: number): number {
   if (typeof value === 'number' && value >= 0 && value < Number.POSITIVE_INFINITY) return value;
-  throw new PlanError('INVALID_NUMBER', `${name} must be a finite number from 0 on, not ${value}`);
+  throw new PlanError(
+    'INVALID_NUMBER',
+    `${name} must be a finite number from 0 on, not ${shown(value)}`,
+  );
+}
+
+/** A wrong value in a message. The text `5` must not look like a number. */
+export function shown(value: unknown): string {
+  if (typeof value === 'string') return `the string '${value}'`;
+  return typeof value === 'number' || value === undefined || value === null
+    ? String(value)
+    : `a value of type ${typeof value}`;
 }

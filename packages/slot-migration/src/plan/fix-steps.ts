@@ -66,8 +66,11 @@ export function coverStep(owner: Member, slots: readonly number[], reason: strin
 
 /** Finishes a migration that has been interrupted. */
 export function finishActions(slot: number, source: Member, target: Member): FixAction[] {
+  // Redis 7.0 ignores the new owner of a slot that it imports, and is down if the former one has failed.
+  const isStale = target.ownerInTable(slot) !== source.id;
   return [
-    ...(target.importing(slot) === source.id
+    ...(isStale ? [cluster(target, 'SETSLOT', slot, 'NODE', source.id)] : []),
+    ...(!isStale && target.importing(slot) === source.id
       ? []
       : [cluster(target, 'SETSLOT', slot, 'IMPORTING', source.id)]),
     ...(source.keys(slot) > 0 ? [moveKeys(slot, source, target)] : []),

@@ -3,7 +3,7 @@
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { Cluster, Redis } from 'ioredis';
 import { Redis as Valkey } from 'iovalkey';
-import { createClient, createCluster } from 'redis';
+import { createClient, createClientPool, createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { freePort } from '../../../../scripts/testing/ports.ts';
@@ -169,6 +169,56 @@ describeWithReference('migrateSlots', () => {
     });
   });
 
+  it('moves key by key the slot of which the target has a leftover key', async () => {
+    const { job, counts } = await fill();
+    const [slot] = job.slots;
+    await servers[1].call(
+      'CLUSTER',
+      'SETSLOT',
+      slot,
+      'IMPORTING',
+      await servers[0].text('CLUSTER', 'MYID'),
+    );
+    await nodes[1].pipeline().select(1).asking().set(keyForSlot(slot), 'left').exec();
+    await servers[1].call('CLUSTER', 'SETSLOT', slot, 'STABLE');
+    const notes: string[] = [];
+    await migrateSlots(nodes[0], { ...job, onNote: (text) => notes.push(text) });
+    expect(notes.join()).toContain(`leftover keys of slots ${slot}.`);
+    expect(await nodes[1].get(keyForSlot(slot))).toBe('left');
+    expect(await counts()).toEqual([0, 60, 0]);
+  });
+
+  it('says that the target of an atomic migration is full', async () => {
+    const { job } = await fill();
+    await servers[1].call('CONFIG', 'SET', 'maxmemory', 1);
+    onTestFinished(async () => void (await servers[1].call('CONFIG', 'SET', 'maxmemory', 0)));
+    await expect(migrateSlots(nodes[0], job)).rejects.toMatchObject({
+      code: 'TARGET_OUT_OF_MEMORY',
+    });
+  });
+
+  it('says in one line why it moves key by key', async () => {
+    const { job } = await fill();
+    await servers[1].call('CONFIG', 'SET', 'requirepass', 'other');
+    onTestFinished(async () => void (await servers[1].call('CONFIG', 'SET', 'requirepass', '')));
+    const notes: string[] = [];
+    await migrateSlots(await CLIENTS.ioredis(servers[0].port), {
+      ...job,
+      onNote: (text) => notes.push(text),
+    });
+    expect(notes.join()).toContain('required. Set masterauth');
+  });
+
+  it('finds the wrong password of a cluster of ioredis', async () => {
+    const options = {
+      redisOptions: { ...LOGIN, password: 'wrong' },
+      clusterRetryStrategy: () => null,
+    };
+    const client = new Cluster([servers[0].address], options).on('error', () => {});
+    onTestFinished(() => client.disconnect());
+    await expect(migrateSlots(client, { slots: '0', to: 'a' })).rejects.toThrow('WRONGPASS');
+  });
+
   it('fetches a slot that an interrupted migration takes elsewhere', async () => {
     const { job, counts } = await fill();
     const [a, b, c] = await Promise.all(servers.map((one) => one.text('CLUSTER', 'MYID')));
@@ -183,14 +233,30 @@ it.each([
   ['slots', undefined],
   ['slots', '0-16384'],
   ['slots', 5],
+  ['slots', ''],
+  ['slots', Buffer.from('10')],
+  ['credentials', { user: 'u' }],
   ['slots', [1.5]],
   ['to', undefined],
   ['signal', new AbortController()],
   ['onProgress', 'log'],
   ['keysPerMigrate', 0],
   ['timeLimitMs', 5],
-  ['client', undefined],
 ])('migrateSlots names a wrong %s: %s', async (name, value) => {
   const moved = migrateSlots({} as RedisClient, { slots: '0', to: 'a', [name]: value });
   await expect(moved).rejects.toThrow(new RegExp(`^${name} must`));
+});
+
+it.each<[string, object, unknown?]>([
+  ['dryRun does not exist', { dryRun: true }],
+  ['seeds does not exist', { seeds: [] }],
+  ['credentials.username does not exist', { credentials: LOGIN }],
+  ["not the string '5'", { keysPerSecond: '5' }],
+  ['client must be', {}],
+  ['not a promise', {}, Promise.resolve()],
+  ['not a pool', {}, createClientPool()],
+])('migrateSlots says: %s', async (message, options, client = {}) => {
+  await expect(
+    migrateSlots(client as RedisClient, { slots: '0', to: 'a', ...options }),
+  ).rejects.toThrow(message);
 });
