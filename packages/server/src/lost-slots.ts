@@ -54,6 +54,21 @@ export class LostSlots {
     upkeep.run();
   }
 
+  /** The foreign slots with keys that no migration accounts for. A move key by key that was given up leaves their only copy here. */
+  leftoversIn(slots: SlotSet): number[] {
+    const { cluster, processor } = this.#parts.server;
+    if (cluster === null || processor.availability.isReplica) return [];
+    const { topology, durable } = cluster;
+    const { leavingSlots, shardImports, slotImports } = processor.moves;
+    const moving = leavingSlots.slots.union(shardImports.slots).union(slotImports.slots);
+    return [...slots.difference(moving).difference(topology.slotsOf(topology.self))].filter(
+      (slot) =>
+        this.#countIn(slot) > 0 &&
+        !topology.importingSlots.has(slot) &&
+        !durable?.moves.keepsSlot(slot),
+    );
+  }
+
   /** Whether this primary joins another shard, and has only keys that migrations have copied or that are saved already. */
   hasHandedAllTo(primary: NodeIndex): boolean {
     const { exports, processor, keyspace, replication, cluster } = this.#parts.server;

@@ -27,6 +27,12 @@ export class RoleChanges {
   constructor(parts: RoleChangesParts) {
     this.#parts = parts;
     this.#lostSlots = new LostSlots(parts);
+    parts.server.processor.moves.givesUpLeftovers = (slots) => {
+      if (this.#lostSlots.leftoversIn(slots).length === 0) return false;
+      // Not inside the source's command, which it repeats.
+      parts.host.time.soon(() => this.slotsLost(this.#lostSlots.leftoversIn(slots), true));
+      return true;
+    };
     parts.server.config.onChange(['tls-replication'], () => {
       if (this.#primary !== null) this.#follow(this.#primary);
       return null;

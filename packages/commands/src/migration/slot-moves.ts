@@ -21,6 +21,8 @@ export class SlotMoves {
   readonly slotImports: SlotImports;
   readonly shardImports: ShardImports;
   readonly importLog: ImportLog;
+  /** Returns true if keys of these foreign slots have to be saved before an import may replace them, and sees to that. @internal */
+  givesUpLeftovers: (slots: SlotSet) => boolean = () => false;
   readonly #server: Services;
 
   constructor(server: LoadingServer) {

@@ -157,3 +157,13 @@ test('a reset counts the copy that it cannot save', () => {
   shards.advance(100);
   expect(shards.ask(R1, 'INFO slotmesh')).toContain('lost_writes_unsaved:1');
 });
+
+test('keys that an abandoned move has left on the target are saved before an atomic import', () => {
+  const shards = new Shards();
+  shards.ask(RIVAL, `CLUSTER SETSLOT ${SLOT} IMPORTING ${shards.idOf(P)}`);
+  const replies = shards.send(RIVAL, 'ASKING', 'SET {b}left 1', `CLUSTER SETSLOT ${SLOT} STABLE`);
+  shards.until(() => replies.length === 3);
+  shards.migrate(SLOT, SLOT);
+  shards.until(() => shards.ask(RIVAL, 'GET b') === '1');
+  expect(shards.saved).toEqual(['1: {b}left']);
+});

@@ -164,7 +164,10 @@ function establish(
   if (!topology.slotsOf(source).includes(slots)) {
     throw new SlotArgumentError('Target node does not agree about current slot ownership');
   }
-  if (!slotImports.isRunning(name) && slotImports.isDeleting(slots)) {
+  if (
+    !slotImports.isRunning(name) &&
+    (slotImports.isDeleting(slots) || context.server.moves.givesUpLeftovers(slots))
+  ) {
     context.error(STILL_DELETING);
     return;
   }
