@@ -5,6 +5,7 @@ import { ownEntryOf } from '../plan/cluster-view.ts';
 import { briefly } from '../plan/wording.ts';
 import { addressText, type ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
+import { LossWatch } from './loss-watch.ts';
 import { moveAll } from './moves.ts';
 import { withOpenSlots } from './repair.ts';
 import { retry } from './retry.ts';
@@ -41,7 +42,7 @@ function* gather(run: Run, slots: SlotSet, to: string): ClusterTask<void> {
   let moves = yield* retry(run, plan);
   for (let round = 0; round < ROUNDS_MAX; round++) {
     if (run.isStopped()) return;
-    yield* moveAll(run, moves);
+    yield* moveAll(run, moves, new LossWatch(run, true));
     moves = yield* retry(run, plan);
     if (moves.length === 0) return;
   }

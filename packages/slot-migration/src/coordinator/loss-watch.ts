@@ -13,12 +13,15 @@ type Counts = ReadonlyMap<number, number>;
 
 export class LossWatch {
   readonly #parts: MigrationParts;
+  readonly #isStrict: boolean;
   /** The first `run_id` of each node. Undefined if the user may not run INFO. */
   readonly #runIds = new Map<string, string | undefined>();
   readonly #receivers = new Set<string>();
   readonly #expected = new Map<number, number>();
 
-  constructor(parts: MigrationParts) {
+  /** Missing keys may have expired. So released entry points keep their outcome, and only a strict caller gets an error for a note. */
+  constructor(parts: MigrationParts, isStrict = false) {
+    this.#isStrict = isStrict;
     this.#parts = parts;
   }
 
@@ -51,10 +54,11 @@ export class LossWatch {
     } catch (error) {
       throw failure ?? error;
     }
-    if (loss !== null) {
+    if (loss !== null && this.#isStrict) {
       const rest = failure ? `. The migration is not finished: ${failure.message}` : '';
       throw new MigrationError('KEYS_LOST', loss + rest, failure?.openSlots);
     }
+    if (loss !== null) this.#parts.note(`Warning: ${loss}.`);
     if (failure) throw failure;
   }
 

@@ -30,8 +30,11 @@ interface CountedMove {
 }
 
 /** See `MigrationCoordinator.move`. Needs a recent look at the cluster. */
-export function* moveAll(parts: MigrationParts, steps: readonly SlotMove[]): ClusterTask<void> {
-  const watch = new LossWatch(parts);
+export function* moveAll(
+  parts: MigrationParts,
+  steps: readonly SlotMove[],
+  watch: LossWatch = new LossWatch(parts),
+): ClusterTask<void> {
   yield* withOpenSlots(parts.cluster, watch.during(moveWatched(parts, steps, watch)));
 }
 

@@ -5,6 +5,7 @@ import { ReplyError } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
 import { thrownBy } from '../../../../scripts/testing/thrown.ts';
 import { gatherSlots } from '../../src/coordinator/gather-slots.ts';
+import { moveAll } from '../../src/coordinator/moves.ts';
 import { Run } from '../../src/coordinator/run.ts';
 import { MigrationError, NoReply } from '../../src/index.ts';
 import { FakeCluster } from './fake-cluster.ts';
@@ -84,6 +85,18 @@ describe.each([false, true])('with a slot that is open at first: %s', (isOpen) =
     const error = thrownBy(MigrationError, () => scene.move(() => fault(scene)));
     expect(error.code).toBe('KEYS_LOST');
     expect(error.message).toContain(`slots 0 lack ${lost} of their keys`);
+  });
+
+  it('warns in a released entry point, because the keys may have expired', () => {
+    const { cluster, run, b, restart, notes } = setUp({ isOpen });
+    cluster.run(run.cluster.look());
+    let isDue = true;
+    cluster.run(moveAll(run, [{ from: 'a', to: 'b', slots: SLOTS }]), () => {
+      if (!isDue || b.keys.size === 0) return;
+      isDue = false;
+      restart('b');
+    });
+    expect(notes.join()).toMatch(/Warning: .* slots 0 lack 2 of their keys/);
   });
 
   it('only notes a restart that keeps the keys', () => {
