@@ -12,6 +12,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { getOrAdd } from '../collections.ts';
 import { hasHappened, isOfSameShard, ownerOf, ownSlots, slotsTaken } from '../tables.ts';
 import type { Change, Observer, Position, SimNode, World } from '../world/contract.ts';
+import { collectionOf } from '../world/keys.ts';
 import type { ContestedSlots } from './contested-slots.ts';
 import type { LeaseRecord } from './lease-record.ts';
 import type { ReplicationHistories } from './replication-histories.ts';
@@ -213,8 +214,11 @@ export class Writes implements Observer {
   }
 
   /** Whether the data reflect a change. While a slot moves key by key, each of its keys is at one of two nodes. */
-  #hasHappened({ kind, slot, value }: Change): boolean {
+  #hasHappened({ kind, slot, value, isElement }: Change): boolean {
     const holders = [this.#owners.get(slot), this.#importers.get(slot)];
+    // A MIGRATE that has timed out may leave an older collection at the target. No client sees it while the source has the key.
+    const mayBeStale = kind === 'remove' && isElement && holders[1]?.data.has(slot, value);
+    if (mayBeStale && holders[0]?.data.keysOf(slot).includes(collectionOf(slot).key)) holders.pop();
     return holders.some((node) => node?.data.has(slot, value)) === (kind === 'add');
   }
 
