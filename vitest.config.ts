@@ -36,14 +36,8 @@ const shared = {
   // Test files share the processes of the workers, and with them the modules and their compiled code: loading both anew
   // takes longer than the tests of most files.
   isolate: false,
-  execArgv: [
-    // Most tests end before heavily inlined code has paid for its compilation.
-    '--max-inlined-bytecode-size-cumulative=300',
-    ...lateOptimization(4),
-    // The next file needs the same functions, and no core is free for the collector's helper threads.
-    '--no-flush-bytecode',
-    '--no-parallel-scavenge',
-  ],
+  // Most tests end before heavily inlined code has paid for its compilation.
+  execArgv: ['--max-inlined-bytecode-size-cumulative=300', ...lateOptimization(4)],
   // packages/simulator/test/support/{built,bundled}.ts
   server: {
     deps: { external: [...native, /\/packages\/simulator\/dist\//, /\/slotmesh-mutant-/] },

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { decode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
-import { lateOptimization } from '../../../../scripts/testing/late-optimization.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 
 const program = fileURLToPath(new URL('../../dist/cli/program/main.js', import.meta.url));
@@ -18,8 +17,7 @@ function simulate(
   line: string,
   env: Record<string, string> = {},
 ): { code: number | null; stdout: string; stderr: string } {
-  const args = [...lateOptimization(10), program, ...line.split(' ')];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...line.split(' ')], {
     encoding: 'utf8',
     env: { ...process.env, INIT_CWD: directory, ...env },
     maxBuffer: 256 * MB,
