@@ -110,14 +110,14 @@ it("ends a script that would fill the heap, and does not count the program's obj
     const db = await open();
     const fill = (n) => db.call('EVAL', 'local t = {} for i = 1, tonumber(ARGV[1]) do t[i] = {i} end return #t', 0, n);
     console.log(await fill(1e5), await fill(1e9).catch((error) => error.code), own.length);
-    while (await fill(1e5).then(() => false, () => true));
-    // With a heap at its limit, Node.js can deadlock as it exits (nodejs/node#54918).
-    process.stdout.write('recovered', () => process.kill(process.pid, 'SIGKILL'));`,
+    while (await fill(1e5).then(() => false, () => true));`,
   );
-  const ended = await runTool(process.execPath, ['--max-old-space-size=256', file], {
+  // With a heap at its limit, Node.js can deadlock with its background compiler as it exits (nodejs/node#54918).
+  const flags = ['--max-old-space-size=256', '--no-concurrent-recompilation'];
+  const ended = await runTool(process.execPath, [...flags, file], {
     timeoutMs: 100_000,
   });
-  expect(ended).toMatchObject({ stdout: '100000 OOM 100\nrecovered', stderr: '' });
+  expect(ended).toMatchObject({ code: 0, stdout: '100000 OOM 100\n' });
 });
 
 it("runs under Deno's narrow permissions, or names the missing one", async ({ skip }) => {
