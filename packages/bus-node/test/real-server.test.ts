@@ -88,14 +88,19 @@ describeWithReference('a node on the bus of Valkey', () => {
   });
 
   it('does not gossip a forgotten node back', async () => {
-    // Without a ban, Valkey does not pass FORGET on.
     const { primary, other, options } = await setUp('--cluster-blacklist-ttl', '0');
     await introduce([primary, other]);
     const { id } = await myself(other);
-    const node = forTest(await joinBus({ ...options, nodeTimeoutMs: 500 }));
-    await eventually('it knows all', async () => expect(node.nodes).toHaveLength(3));
+    const first = forTest(await joinBus({ ...options, nodeTimeoutMs: 500 }));
+    await eventually('it knows all', async () => expect(first.nodes).toHaveLength(3));
+    // Valkey passes a FORGET on until the last second of its ban has ended. The node has to miss that.
+    first.close();
     await other.kill();
     await primary.call('CLUSTER', 'FORGET', id);
+    const second = async () => Number(((await primary.call('TIME')) as string[])[0]);
+    const banned = await second();
+    await eventually('the ban is over', async () => expect(await second()).toBeGreaterThan(banned));
+    const node = forTest(await joinBus({ ...options, nodeTimeoutMs: 500 }));
     const pings = async () =>
       Number(/ping_received:(\d+)/.exec(await primary.text('CLUSTER', 'INFO'))?.[1] ?? 0);
     const before = await pings();
