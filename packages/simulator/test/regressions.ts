@@ -223,6 +223,16 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 782_000_203,
+    settings: { judge: 'durable' },
+    what: 'N5: no write was tried between a timely failover and its limit',
+  },
+  {
+    seed: 781_000_222,
+    settings: { judge: 'nodes' },
+    what: 'A19: a question about another copy counted as the link to the primary',
+  },
+  {
     seed: 780_000_024,
     settings: { judge: 'nodes' },
     what: 'C11: a primary was replaced in the turn of a write, which still left for its replica',

@@ -58,6 +58,8 @@ const SCRIPT_GAP_MS = 200;
 const SPREAD_MS = 500;
 /** Longer than the resignation of a primary counts. */
 const ELECTION_MS = 1000;
+/** A write is tried this long before its limit. The regular attempts are too far apart for a short limit. */
+const LAST_ATTEMPT_MS = 50;
 
 export class DurableRun {
   readonly #world: ClusterWorld;
@@ -381,6 +383,7 @@ export class DurableRun {
       const { role, stall } = machineOf(node);
       return `node ${node.index} (${role}, stall: ${stall?.cause}) takes no write to slot ${slot}`;
     };
+    world.after(Math.floor(withinMs - LAST_ATTEMPT_MS), () => void (left.size > 0 && ask()));
     yield { rule, withinMs, ask };
   }
 

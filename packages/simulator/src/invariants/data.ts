@@ -175,7 +175,7 @@ export const DATA_RULES: readonly Invariant[] = [
           const { source } = node;
           const primaries = followed.get(node)?.add(idOfPrimary(node));
           followed.set(node, new Set([idOfPrimary(node)]));
-          // The last connection of the node may be that of a migration. Its peer has another history.
+          // The source may have restarted since its reply, as another node.
           if (source?.replication.id !== notice.id) return null;
           if (primaries?.has(source.id) || primaries?.has(formerIds.get(source) ?? '')) return null;
           return `copies node ${source.index}, which only has the address of its primary`;

@@ -139,7 +139,7 @@ export interface SimNode {
   readonly saveError: string | null;
   readonly replication: Replication;
   readonly position: Position;
-  /** The node that it reached when it last connected to the address of its primary. */
+  /** The node that got its last PSYNC. */
   readonly source: SimNode | null;
   readonly data: NodeData;
   /** It has dropped its data and is loading those of its primary. */

@@ -7,6 +7,7 @@ import { emptyDataFile, MemoryProcess, newNodeId } from '@slotmesh/memory-host';
 import { type NodesConf, parseEditedNodesConf } from '@slotmesh/nodes-conf';
 import type { Replication } from '@slotmesh/replication/internal';
 import type { Reply } from '@slotmesh/resp';
+import { latin1 } from '@slotmesh/resp';
 import { type Host, Server } from '@slotmesh/server';
 import type { LinkId, Topology } from '@slotmesh/topology';
 import { drawLimits } from '../configuration/draws.ts';
@@ -34,6 +35,9 @@ import { NodeClients } from './node-clients.ts';
 import { DATA_FILE, NodeFiles, NodeProcess, sliceTime } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
 import { watchNode } from './node-watcher.ts';
+
+/** A request to synchronize is shorter, also with the handshake before it. */
+const PSYNC_BYTES_MAX = 1024;
 
 /** Lines that a server logs when it has caught an exception. */
 const CAUGHT = /^(Error while|BUG:)/;
@@ -190,9 +194,14 @@ export class SimulatedNode implements SimNode {
           const to = { ...target, host: pod?.lookUp(target.host).hosts[0] ?? target.host };
           const socket = network.sockets.connect(program, place.host, to, handler);
           const peer = socket.peer.process;
-          if (socket.kind === 'clients' && !this.#takesForBus(target)) {
-            this.source = peer instanceof NodeProcess && peer !== program ? peer.node : null;
-          }
+          if (socket.kind !== 'clients') return socket;
+          // Migrations and questions about other copies connect to these ports too.
+          const write = socket.write.bind(socket);
+          socket.write = (bytes) => {
+            if (bytes.length < PSYNC_BYTES_MAX && latin1(bytes).includes('\nPSYNC\r'))
+              this.source = peer instanceof NodeProcess && peer !== program ? peer.node : null;
+            write(bytes);
+          };
           return socket;
         },
         resolve: (name, done) => {
@@ -457,13 +466,5 @@ export class SimulatedNode implements SimNode {
   publish(channel: Uint8Array, message: Uint8Array, sharded: boolean): void {
     const name = sharded ? 'SPUBLISH' : 'PUBLISH';
     this.#whenRunning((clients) => clients.send([[name, channel, message]]));
-  }
-
-  /** A wrong or forged address can lead a link of the bus to a port for clients. */
-  #takesForBus({ host, port }: { readonly host: string; readonly port: number }): boolean {
-    const { topology } = this;
-    return [...topology.nodes()]
-      .map((row) => topology.addressOf(row))
-      .some((address) => address.host === host && address.busPort === port);
   }
 }
