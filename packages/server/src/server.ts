@@ -199,7 +199,9 @@ export class Server implements ServerParts {
       ...runtime,
       host: this.security.hostFor('tls-replication'),
       cluster: () => this.#cluster as ClusterNode,
-      hasKeys: (slot) => this.keyspace.databases.some((one) => one.countInSlot(slot) > 0),
+      hasKeys: (slot) =>
+        !this.processor.moves.leavingSlots.slots.has(slot) &&
+        this.keyspace.databases.some((one) => one.countInSlot(slot) > 0),
       readSlots: (slots) => this.processor.readSlots(slots),
       listConnection: (connection, killed) => {
         const entry = { id: this.clients.nextId(), nowMs: host.time.wallMs() };

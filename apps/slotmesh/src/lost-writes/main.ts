@@ -86,9 +86,11 @@ async function print(nodes: Nodes, files: readonly SavedFile[]): Promise<void> {
     );
   // A copy that a node has kept beside its commands has no further lost writes.
   const printed = new Set(files.filter(({ kind }) => kind === 'commands').map(lossOf));
-  const copies = distinctOf(files.filter((file) => !printed.has(lossOf(file)))).sort(
-    (a, b) => b.timeMs - a.timeMs,
-  );
+  const isCovered = (file: SavedFile): boolean =>
+    file.name.endsWith('.extra.rdb') && printed.has(lossOf(file));
+  const copies = distinctOf(
+    files.filter((file) => file.kind !== 'commands' && !isCovered(file)),
+  ).sort((a, b) => b.timeMs - a.timeMs);
   const script = new Script(write);
   const printer = new CommandPrinter(script);
   try {

@@ -169,15 +169,18 @@ it('prints a copy that stands beside its commands only on request', async () => 
   const node = await servers.start(slotmeshNode);
   await replay(node, 'SET deleted 1\nSAVE');
   give(node, 'aa', ['INCR b']);
-  copyFileSync(dumpPath(node), `${dumpPath(node)}.set-aside-121-aa.1-keys.rdb`);
+  copyFileSync(dumpPath(node), `${dumpPath(node)}.set-aside-121-aa.1-keys.extra.rdb`);
   expect((await lostWrites(node, '--print')).stdout).toMatch(/^(SELECT 0\n)?INCR b\n$/);
   const chosen = await lostWrites(
     node,
     '--print',
     '--file',
-    'dump.rdb.set-aside-121-aa.1-keys.rdb',
+    'dump.rdb.set-aside-121-aa.1-keys.extra.rdb',
   );
   expect(chosen.stdout).toContain('SET deleted 1 NX');
+  // The node has given up the same copy again, from an earlier fork.
+  copyFileSync(dumpPath(node), `${dumpPath(node)}.set-aside-121-aa.1-keys.rdb`);
+  expect((await lostWrites(node, '--print')).stdout).toContain('SET deleted 1 NX');
 });
 
 describeWithRedis('beside Redis', () => {

@@ -15,7 +15,9 @@ import { Downloads } from './downloads.ts';
 import { Draft } from './draft.ts';
 import {
   beyondBound,
+  extraCopyName,
   fileName,
+  isExtraCopy,
   type KeptFile,
   keptFiles,
   type Loss,
@@ -204,7 +206,8 @@ export class LostWrites implements LostWritesPort {
     const covers = (known: Covered): boolean =>
       known.position === position && (known.forkOffset ?? -1) <= (forkOffset ?? -1);
     if (this.#last !== null && covers(this.#last)) return;
-    const known = this.#bytesMax > 0 ? this.#files().find(covers) : undefined;
+    const files = this.#bytesMax > 0 ? this.#files() : [];
+    const known = files.find((file) => covers(file) && !isExtraCopy(file));
     if (known !== undefined) return yield* this.#adopt(known, given);
     const save = (source: (draft: Draft) => Steps<Loss | null>) =>
       this.#save(given, position, source);
@@ -227,7 +230,8 @@ export class LostWrites implements LostWritesPort {
     if (this.#bytesMax !== Number.POSITIVE_INFINITY) return;
     const draft = this.#newDraft();
     try {
-      const name = fileName(this.#stem, position, yield* wholeCopy(persistence, draft, host.time));
+      const { count } = yield* wholeCopy(persistence, draft, host.time);
+      const name = extraCopyName(this.#stem, position, count);
       const path = this.#pathOf(name);
       yield* draft.finish(path);
       this.#listing = null;

@@ -20,6 +20,7 @@ export interface SlotExportsParts
   readonly config: Config;
   readonly log: Log;
   readonly heartbeat: Heartbeat;
+  /** False once their deletion has begun: nothing would take the slot out of `handedOver` again. */
   readonly hasKeys: (slot: number) => boolean;
 }
 

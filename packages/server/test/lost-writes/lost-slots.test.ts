@@ -34,9 +34,9 @@ class Shards extends DurableCluster {
     this.until(() => String(this.ask(P, 'GET b')).includes('MOVED'));
   }
 
-  migrate(first: number, last: number): void {
-    const order = `CLUSTER MIGRATESLOTS SLOTSRANGE ${first} ${last} NODE ${this.idOf(RIVAL)}`;
-    expect(this.ask(P, order)).toBe('OK');
+  migrate(first: number, last: number, from = P, to = RIVAL): void {
+    const order = `CLUSTER MIGRATESLOTS SLOTSRANGE ${first} ${last} NODE ${this.idOf(to)}`;
+    expect(this.ask(from, order)).toBe('OK');
   }
 }
 
@@ -158,12 +158,40 @@ test('a reset counts the copy that it cannot save', () => {
   expect(shards.ask(R1, 'INFO slotmesh')).toContain('lost_writes_unsaved:1');
 });
 
-test('keys that an abandoned move has left on the target are saved before an atomic import', () => {
-  const shards = new Shards();
-  shards.ask(RIVAL, `CLUSTER SETSLOT ${SLOT} IMPORTING ${shards.idOf(P)}`);
-  const replies = shards.send(RIVAL, 'ASKING', 'SET {b}left 1', `CLUSTER SETSLOT ${SLOT} STABLE`);
-  shards.until(() => replies.length === 3);
-  shards.migrate(SLOT, SLOT);
-  shards.until(() => shards.ask(RIVAL, 'GET b') === '1');
-  expect(shards.saved).toEqual(['1: {b}left']);
-});
+test.each(['nothing', 'a restart', 'a failover'])(
+  'keys that an abandoned move has left on the target are saved before an atomic import, after %s',
+  (event) => {
+    const shards = new Shards();
+    shards.ask(RIVAL, `CLUSTER SETSLOT ${SLOT} IMPORTING ${shards.idOf(P)}`);
+    const replies = shards.send(RIVAL, 'ASKING', 'SET {b}left 1', `CLUSTER SETSLOT ${SLOT} STABLE`);
+    shards.until(() => replies.length === 3 && shards.holds(RIVAL + 3));
+    const target = event === 'a failover' ? RIVAL + 3 : RIVAL;
+    if (event === 'a failover') shards.ask(target, 'CLUSTER FAILOVER');
+    if (event === 'a restart') {
+      shards.kill(RIVAL);
+      shards.start(RIVAL);
+    }
+    shards.advance(3000);
+    shards.migrate(SLOT, SLOT, P, target);
+    shards.until(() => shards.ask(target, 'GET b') === '1');
+    expect(shards.saved).toEqual([`${target}: {b}left`]);
+  },
+);
+
+test.each([false, true])(
+  'a slot that has left and returned does not count as handed over, durable %s',
+  (isOn) => {
+    const shards = new Shards(isOn);
+    for (const [from, to] of [
+      [P, RIVAL],
+      [RIVAL, P],
+    ]) {
+      shards.migrate(SLOT, SLOT, from, to);
+      shards.until(() => shards.ask(to, 'GET b') === '1');
+      shards.advance(1000);
+    }
+    expect(shards.nodes.map(({ server }) => server.exports.handedOver.count)).toEqual([
+      0, 0, 0, 0, 0, 0,
+    ]);
+  },
+);

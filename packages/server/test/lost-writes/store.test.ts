@@ -117,6 +117,29 @@ it('by default spares the newest file, the newest copy and the files of 0.5.0', 
   expect(beyondBound(keptFiles('s', entries), 'auto').map(({ name }) => name)).toEqual([names[1]]);
 });
 
+it.each(['auto', 2 ** 33] as const)('the bound %s removes an extra copy first', (bound) => {
+  const names = [
+    's.set-aside-2-a.1-keys.rdb',
+    's.set-aside-3-a.1-keys.extra.rdb',
+    's.lost-4-a.from-1.1-writes.aof',
+  ];
+  const entries = names.map((name, modifiedMs) => ({ name, modifiedMs, sizeBytes: 2 ** 32 }));
+  expect(beyondBound(keptFiles('s', entries), bound).map(({ name }) => name)).toEqual([names[1]]);
+});
+
+it('does not take an extra copy for the file of a larger loss', () => {
+  const store = new Store();
+  store.ask(0, 'SET a 1');
+  const given = streamOf('INCR a');
+  store.keep({ ...given, wantsCopy: true });
+  store.keep({ ...given, forkOffset: null, stream: null });
+  expect(store.paths.map((path) => path.split('-').at(-1))).toEqual([
+    'writes.aof',
+    'keys.extra.rdb',
+    'keys.rdb',
+  ]);
+});
+
 it('counts a loss once, also without a file', () => {
   const store = new Store({ save: '' });
   for (let i = 0; i < 2; i++) store.keep(streamOf('INCR a', 'INCR b'));
