@@ -1,7 +1,7 @@
 // Each mutant is found, by a check that it names and within its number of seeds, and what finds it
 // says nothing of the rules as they are.
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -71,12 +71,33 @@ function runReal(mutant: SearchedMutant, firstSeed: number): Promise<Found> {
   return getOrAdd(unmutated, key, () => pool.search(mutant, { firstSeed, seedsMax: 1 }, 'real'));
 }
 
+/** The seed that has last found each mutant is tried first. An outdated one only costs time; SLOTMESH_REWRITE=1 renews them. */
+const LIKELY_SEEDS = join(home, 'test/likely-seeds.json');
+const likelySeeds: Record<string, number> = JSON.parse(readFileSync(LIKELY_SEEDS, 'utf8'));
+
+async function find(mutant: SearchedMutant): Promise<Found> {
+  const { name, seedsMax } = mutant;
+  const firstSeed = Math.min(likelySeeds[name] ?? 1, seedsMax);
+  if (firstSeed > 1) {
+    const { finding } = await pool.search(mutant, { firstSeed, seedsMax: 1 }, 'mutated');
+    if (isFound(mutant, finding)) return { seeds: firstSeed, finding };
+  }
+  const found = await pool.search(mutant, { firstSeed: 1, seedsMax }, 'mutated');
+  likelySeeds[name] = found.seeds;
+  return found;
+}
+
 describe('the search', () => {
+  afterAll(() => {
+    if (process.env.SLOTMESH_REWRITE !== '1') return;
+    const names = SAMPLE.map(({ name }) => name).filter((name) => likelySeeds[name] > 1);
+    writeFileSync(LIKELY_SEEDS, `${JSON.stringify(likelySeeds, names.sort(), 2)}\n`);
+  });
+
   test.concurrent.each(SAMPLE)(
     'finds $name',
     async (mutant) => {
-      const search = { firstSeed: 1, seedsMax: mutant.seedsMax };
-      const { seeds, finding } = await pool.search(mutant, search, 'mutated');
+      const { seeds, finding } = await find(mutant);
       expect(isFound(mutant, finding), `${seeds} seeds: ${JSON.stringify(finding)}`).toBe(true);
       expect(await runReal(mutant, seeds)).toEqual({ seeds: 1, finding: null });
     },
