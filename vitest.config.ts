@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { lateOptimization } from './scripts/testing/late-optimization.ts';
 import { LongestFirst } from './scripts/testing/longest-first.ts';
 import { TIERS } from './scripts/testing/tiers.ts';
+import { WORKER_FLAGS } from './scripts/testing/worker-flags.ts';
 
 const root = fileURLToPath(new URL('.', import.meta.url));
 
@@ -36,8 +36,7 @@ const shared = {
   // Test files share the processes of the workers, and with them the modules and their compiled code: loading both anew
   // takes longer than the tests of most files.
   isolate: false,
-  // Most tests end before heavily inlined code has paid for its compilation.
-  execArgv: ['--max-inlined-bytecode-size-cumulative=300', ...lateOptimization(4)],
+  execArgv: WORKER_FLAGS,
   // packages/simulator/test/support/{built,bundled}.ts
   server: {
     deps: { external: [...native, /\/packages\/simulator\/dist\//, /\/slotmesh-mutant-/] },

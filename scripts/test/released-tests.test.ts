@@ -12,6 +12,7 @@ import { capture, root } from '../lib/run.mjs';
 import { describeIfInstalled } from '../testing/installed.ts';
 import { testFolder } from '../testing/lifetimes.ts';
 import { extractRelease, hasRelease, LAST_RELEASE } from '../testing/released-server.ts';
+import { WORKER_FLAGS } from '../testing/worker-flags.ts';
 
 const TIMEOUT_MS = 1_800_000;
 /** Always runs, so that the mechanism is tested right after a release too. */
@@ -21,7 +22,8 @@ const ALWAYS = 'packages/crc16-slots/test/key-slot.test.ts';
 const CONFIG = `import released from './vitest.config.ts';
 const { test } = released.test.projects.find(({ test }) => test.name === 'quick');
 const server = { deps: { external: [/\\/dist\\//] } };
-export default { test: { ...test, server, cache: false, maxWorkers: 1, silent: 'passed-only' } };`;
+const execArgv = ${JSON.stringify(WORKER_FLAGS)};
+export default { test: { ...test, server, execArgv, cache: false, maxWorkers: 1, silent: 'passed-only' } };`;
 
 /** Gives a copy of the release today's builds, programs and libraries. */
 function linkToday(checkout: string): void {

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { encodeCommands, type Reply, ReplyError } from '@slotmesh/resp';
 import { asText, TestClient } from '../../../../scripts/testing/clients/test-client.ts';
+import { lateOptimization } from '../../../../scripts/testing/late-optimization.ts';
 import { clusterNodes } from '../../../../scripts/testing/servers/cluster-view.ts';
 import type { ServerProcess } from '../../../../scripts/testing/servers/server-process.ts';
 import { WatchedProcess } from '../../../../scripts/testing/watched-process.ts';
@@ -23,7 +24,7 @@ export function startImport(
   ...flags: string[]
 ): WatchedProcess {
   const words = ['import', target.address, '--from', from, '--yes', ...flags];
-  return new WatchedProcess([process.execPath, bin, ...words], {});
+  return new WatchedProcess([process.execPath, ...lateOptimization(20), bin, ...words], {});
 }
 
 /** Runs the tool in this process. `onOutput` sees each text at once. */

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
+import { lateOptimization } from '../../../../scripts/testing/late-optimization.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { CommandError, DatabaseError, open } from '../../src/index.ts';
 import { openApart } from '../support/open-apart.ts';
@@ -28,7 +29,13 @@ const script = (folder: string, body: string) => `
   });`;
 
 function start(folder: string, body: string, prefix: string[] = []) {
-  const [file, ...args] = [...prefix, process.execPath, '-e', script(folder, body)];
+  const [file, ...args] = [
+    ...prefix,
+    process.execPath,
+    ...lateOptimization(20),
+    '-e',
+    script(folder, body),
+  ];
   const child = spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const program = { child, output: '', ended: once(child, 'close') };
   child.stdout.on('data', (text) => {

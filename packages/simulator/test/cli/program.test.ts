@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { decode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
+import { lateOptimization } from '../../../../scripts/testing/late-optimization.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
 
 const program = fileURLToPath(new URL('../../dist/cli/program/main.js', import.meta.url));
@@ -17,7 +18,8 @@ function simulate(
   line: string,
   env: Record<string, string> = {},
 ): { code: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...line.split(' ')], {
+  const args = [...lateOptimization(10), program, ...line.split(' ')];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     encoding: 'utf8',
     env: { ...process.env, INIT_CWD: directory, ...env },
     maxBuffer: 256 * MB,
