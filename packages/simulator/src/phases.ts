@@ -194,7 +194,7 @@ export class Phases {
       yield boundMs;
       bringForward(world);
     }
-    yield* this.#migrations();
+    yield* this.migrations();
     const healedMs = world.nowMs;
     yield this.agreement('L1', boundMs + rediscoveryMs(world) + longerRecoveryMs(world));
     this.convergedMs = world.nowMs - healedMs;
@@ -203,15 +203,16 @@ export class Phases {
     yield* this.resumeChecks();
   }
 
-  /** L7: every migration of slots ends. */
-  *#migrations(): Story {
+  /** L7: every migration of slots ends. Returns whether one was under way. */
+  *migrations(): Story<boolean> {
     const { world } = this;
     const moving = (): Verdict => {
       const node = world.nodes.find(({ movingSlots }) => movingSlots.count > 0);
       return node ? `node ${node.index} is still moving slots ${node.movingSlots}` : null;
     };
-    if (moving() === null) return;
+    if (moving() === null) return false;
     yield { rule: 'L7', withinMs: slotMigrationBoundMs(world.options), ask: moving };
+    return true;
   }
 
   /** Q5 and Q6: the replicas have found their primaries, and have their data. */

@@ -223,6 +223,11 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 786_000_098,
+    settings: { judge: 'durable' },
+    what: 'V1: the drill chose the shard of a slot that was still moving',
+  },
+  {
     seed: 782_000_203,
     settings: { judge: 'durable' },
     what: 'N5: no write was tried between a timely failover and its limit',

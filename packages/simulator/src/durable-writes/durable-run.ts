@@ -177,7 +177,7 @@ export class DurableRun {
     const recoveredMs = world.nowMs - sinceMs;
     yield* phases.resumeChecks();
     const hasDrill = this.#dice.chance(DRILL_CHANCE) || world.options.faults.length === 0;
-    if (world.options.durable && hasDrill) yield* this.#drill(sinceMs);
+    if (world.options.durable && hasDrill) yield* this.#drill(phases, sinceMs);
     return recoveredMs;
   }
 
@@ -297,7 +297,7 @@ export class DurableRun {
   // ---- liveness
 
   /** N5 and N11: one fault strikes the first shard of a cluster at rest. */
-  *#drill(healedMs: number): Story {
+  *#drill(phases: Phases, healedMs: number): Story {
     const world = this.#world;
     const [slot] = this.#slots;
     yield Math.max(0, world.history.ordersEndMs - world.nowMs);
@@ -312,6 +312,7 @@ export class DurableRun {
       );
     });
     yield rest;
+    if (yield* phases.migrations()) yield rest;
     if (world.options.machines) {
       yield slowest(world.options, SPREAD_MS);
       yield rest;
