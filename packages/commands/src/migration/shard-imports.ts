@@ -117,8 +117,10 @@ export class ShardImports {
     if (isLoading || isReplica) return;
     for (const { name, slots } of this.#byName.values()) {
       if (isReceived(name)) continue;
-      if (topology.slotsOf(topology.self).includes(slots)) this.finish(name, true, '');
-      else if (!leavingSlots.slots.intersects(slots) && !this.isUndecided(slots)) {
+      // With older data, a later migration may have brought some of the slots.
+      const foreign = slots.difference(topology.slotsOf(topology.self));
+      if (foreign.count === 0) this.finish(name, true, '');
+      else if (!leavingSlots.slots.intersects(slots) && !this.isUndecided(foreign)) {
         this.finish(name, false, importLog.find(name)?.message || INHERITED);
       }
     }
