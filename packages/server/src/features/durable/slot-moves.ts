@@ -21,6 +21,7 @@ export class SlotMoves implements DurableMovePort {
   /** As commands were last told. */
   #withheld = SlotSet.EMPTY;
   #wasDown = false;
+  #wasOn = false;
   /** The term and the note at the last search for keys of other shards. */
   #swept: { readonly moves: Moves | null; readonly note: Move | null } = {
     moves: null,
@@ -101,11 +102,20 @@ export class SlotMoves implements DurableMovePort {
       this.#withheld = slots;
     }
     this.#wasDown = isDown;
+    if (this.#wasOn && record?.phase !== 'on') this.#giveUpKept();
+    this.#wasOn = record?.phase === 'on';
     if (record?.phase !== 'on' || moves === null) return;
     const { note } = moves;
     if (moves === this.#swept.moves && note === this.#swept.note) return;
     this.#swept = { moves, note };
     if (note === null) this.#deleteStrays(record, moves);
+  }
+
+  /** A primary can lose its slots, and with them its record, before it has led. No leader will look after the keys that it has kept. */
+  #giveUpKept(): void {
+    const { server, cluster } = this.#parts;
+    const owned = [...SlotSet.ALL].filter((slot) => cluster.topology.ownerOf(slot) !== NO_NODE);
+    server.processor.moves.givesUpLeftovers(SlotSet.from(owned));
   }
 
   #deleteStrays(record: ShardRecord, moves: Moves): void {
