@@ -14,38 +14,48 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 788_000_122,
+    settings: { judge: 'durable', configured: true },
+    what: 'W1: a primary lost its slots and its record before it had led, and never saved its keys',
+  },
+  {
+    seed: 788_000_217,
+    settings: { judge: 'durable', configured: true },
+    what: 'L7: an inherited migration hid its keys for ever, because the shard owned some of its slots',
+  },
+  {
     seed: 774_000_172,
-    settings: { judge: 'nodes' },
+    settings: { judge: 'nodes', configured: true },
     what: 'C3: a forgotten replica had a lease after its promotion, beside the owner of its slots',
   },
   {
     seed: 774_000_340,
-    settings: { judge: 'durable' },
+    settings: { judge: 'durable', configured: true },
     what: 'N5: on slow disks a new leader changed its keepers before it dropped the dead member',
   },
   {
     seed: 774_000_174,
-    settings: { judge: 'disk' },
+    settings: { judge: 'disk', configured: true },
     what: 'V1: an elected replica with older files took the expiry of hash fields for a write',
   },
   {
     seed: 774_000_046,
-    settings: { judge: 'disk' },
+    settings: { judge: 'disk', configured: true },
     what: 'P9: a primary stopped waiting for a replica that was silent on the bus, but had offered a better copy',
   },
   {
     seed: 774_000_015,
-    settings: { judge: 'clients' },
+    settings: { judge: 'clients', configured: true },
     what: 'C2: a slot moved there and back, and a cut delayed the first claim beyond a node timeout',
   },
   {
     seed: 771_000_075,
-    settings: { judge: 'durable' },
+    settings: { judge: 'durable', configured: true },
     what: 'Q8: the power failed while a start appended two seals to a closed file, which then looked damaged',
   },
   {
     seed: 771_000_015,
-    settings: { judge: 'disk' },
+    settings: { judge: 'disk', configured: true },
     what: 'P11: after several swaps of addresses a node knew none, and no node looked for it',
   },
   {
@@ -223,38 +233,53 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 788_000_157,
+    settings: { judge: 'nodes', configured: true },
+    what: 'D7: a primary that was still loading its RDB file counted as empty',
+  },
+  {
+    seed: 787_000_153,
+    settings: { judge: 'durable', configured: true },
+    what: 'Q9: keys were compared before the tick that ends a loaded migration',
+  },
+  {
+    seed: 787_000_186,
+    settings: { judge: 'durable', configured: true },
+    what: 'N5: the drill began while the only replica still lacked its append-only file',
+  },
+  {
     seed: 786_000_098,
-    settings: { judge: 'durable' },
+    settings: { judge: 'durable', configured: true },
     what: 'V1: the drill chose the shard of a slot that was still moving',
   },
   {
     seed: 782_000_203,
-    settings: { judge: 'durable' },
+    settings: { judge: 'durable', configured: true },
     what: 'N5: no write was tried between a timely failover and its limit',
   },
   {
     seed: 781_000_222,
-    settings: { judge: 'nodes' },
+    settings: { judge: 'nodes', configured: true },
     what: 'A19: a question about another copy counted as the link to the primary',
   },
   {
     seed: 780_000_024,
-    settings: { judge: 'nodes' },
+    settings: { judge: 'nodes', configured: true },
     what: 'C11: a primary was replaced in the turn of a write, which still left for its replica',
   },
   {
     seed: 773_000_302,
-    settings: { judge: 'nodes' },
+    settings: { judge: 'nodes', configured: true },
     what: 'L8: all nodes had forgotten a dead primary on purpose, and it got no MEET',
   },
   {
     seed: 773_000_288,
-    settings: { judge: 'durable' },
+    settings: { judge: 'durable', configured: true },
     what: 'C5: the drill of clones relied on durable writes, which an operator had turned off',
   },
   {
     seed: 773_000_234,
-    settings: { judge: 'durable' },
+    settings: { judge: 'durable', configured: true },
     what: 'N11: the drill began while the resignation of a primary with a full disk still counted',
   },
   {
@@ -264,7 +289,7 @@ const FALSE_ALARMS: readonly Regression[] = [
   },
   {
     seed: 773_000_116,
-    settings: { judge: 'nodes' },
+    settings: { judge: 'nodes', configured: true },
     what: 'C4: a replica confirmed a write, lacked the GETACK behind it, and was killed',
   },
   {

@@ -304,7 +304,7 @@ export class DurableRun {
     const rest = this.#eventually('N4', () => {
       adopt(world, healedMs);
       this.#insist(healedMs);
-      const verdict = disagreement(world) ?? this.#slowScript();
+      const verdict = disagreement(world) ?? this.#slowScript() ?? this.#missingBase();
       closeSlots(world, verdict);
       return (
         verdict ??
@@ -349,6 +349,14 @@ export class DurableRun {
       ({ server, workEndMs }) => server.processor.isBusy || nowMs - workEndMs < SCRIPT_GAP_MS,
     );
     return node === undefined ? null : `node ${node.index} runs slow scripts`;
+  }
+
+  /** After a disk has failed, a node pauses before it writes its append-only file anew. It is not promoted until then. */
+  #missingBase(): Verdict {
+    const node = (this.#world.nodes as SimulatedNode[]).find(
+      ({ server }) => server.cluster?.isLoading,
+    );
+    return node === undefined ? null : `the data or the files of node ${node.index} are incomplete`;
   }
 
   /** A replica of a durable shard that is no member, or a record that is still changing. */

@@ -287,6 +287,10 @@ export const DATA_RULES: readonly Invariant[] = [
           if (header === null) return;
           waiting.get(node)?.heard.set(header.sender, { atMs: node.clockMs, header });
         },
+        // A large RDB file is loaded after the start.
+        loaded(node) {
+          if (node.data.size > 0) waiting.delete(node);
+        },
         dataReplaced(node, position) {
           if (position !== null) waiting.delete(node);
         },
