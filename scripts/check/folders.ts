@@ -79,9 +79,9 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderO
     'packages/operator',
     {
       admin: [],
-      import: [],
       connections: ['admin'],
       backup: ['admin'],
+      import: ['admin', 'backup'],
       recovery: ['admin'],
       automation: ['admin'],
       health: ['admin', 'automation'],

@@ -1,16 +1,23 @@
 // `slotmesh-cluster`: manages a cluster that is running. Each command reads the nodes, shows its plan, asks, and carries it out.
 
+import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline/promises';
 import { withLoginAdvice } from '@slotmesh/connect';
 import { type AdminCommand, AdminError, ClusterAdmin, checkHealth } from '@slotmesh/operator';
+import {
+  Import,
+  type ImportCommand,
+  ImportError,
+  Stopped,
+  StopSignal,
+  type Task,
+} from '@slotmesh/operator/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { MigrationError, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf } from './health-report.ts';
-import { ImportError, Stopped } from './import/errors.ts';
-import { Import } from './import/import.ts';
-import type { ImportCommand } from './import/options.ts';
+import { accessTo, TIME } from './import/wires.ts';
 import { parseToolOptions, type ToolCommand, type ToolOptions } from './options.ts';
 import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -150,23 +157,26 @@ async function importData(
   output: ToolOutput,
 ): Promise<number> {
   const { seeds, credentials, timeLimitMs = DELAY_MS_MAX } = options.coordinator;
-  const job = new Import(command, { address: seeds[0], credentials, tls: options.tls }, output);
-  const controller = new AbortController();
+  const cluster = accessTo({ address: seeds[0], credentials, tls: options.tls });
+  const job = new Import(command, { time: TIME, cluster, output, uniqueId: randomUUID });
+  const perform = <T>(task: Task<T>) =>
+    new Promise<T>((done, failed) => job.run(task, done, failed));
+  const signal = new StopSignal();
   const stop = (): void => {
-    if (controller.signal.aborted) process.exit(INTERRUPTED);
-    controller.abort(new Stopped());
+    if (signal.isStopped) process.exit(INTERRUPTED);
+    signal.stop(new Stopped());
   };
   let timer: NodeJS.Timeout | undefined;
   try {
-    const { lines, start } = await job.plan();
+    const { lines, start } = await perform(job.plan());
     output.plan({ lines, steps: [] });
     if (start === null || options.isDryRun) return DONE;
     if (!options.isConfirmed && !(await confirm(options.isJson))) return STOPPED;
     process.on('SIGINT', stop).on('SIGTERM', stop);
     if (timeLimitMs < DELAY_MS_MAX) {
-      timer = setTimeout(() => controller.abort(new Stopped('timeLimit')), timeLimitMs);
+      timer = setTimeout(() => signal.stop(new Stopped('timeLimit')), timeLimitMs);
     }
-    const { text, ...facts } = await start(controller.signal).catch((error: unknown) => {
+    const { text, ...facts } = await perform(start(signal)).catch((error: unknown) => {
       if (!(error instanceof Stopped)) output.note(`The import is unfinished. ${AFTER_IMPORT}`);
       throw error;
     });

@@ -13,11 +13,12 @@ import {
 } from '@slotmesh/connect';
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
 import type { AdminCommand, HealthOptions, NodeName } from '@slotmesh/operator';
+import type { ImportCommand } from '@slotmesh/operator/internal';
 import type { Login } from '@slotmesh/resp';
 import type { CoordinatorOptions } from '@slotmesh/slot-migration';
 import { BackupDirectory } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
-import { IMPORT_FLAGS, type ImportCommand, readImport } from './import/options.ts';
+import { IMPORT_FLAGS, readImport } from './import/options.ts';
 import { resolveNodeName } from './node-name.ts';
 
 export type ToolCommand =

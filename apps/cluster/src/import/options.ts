@@ -1,18 +1,10 @@
 // The flags of `slotmesh import`. The source has a login and TLS of its own, so that no password goes to the wrong side.
 
 import { createTlsClient, type FlagValues, readDestination } from '@slotmesh/connect';
+import type { ImportAccess, ImportCommand } from '@slotmesh/operator/internal';
 import { UsageError } from '../errors.ts';
-import type { Access } from './servers.ts';
-
-export interface ImportCommand {
-  readonly name: 'import';
-  /** A server, or the path of an RDB file. Only `aborts` needs none. */
-  readonly from: Access | string | undefined;
-  readonly cutsOver: boolean;
-  readonly aborts: boolean;
-  /** A cut-over lifts its fence again if the last comparison takes longer. */
-  readonly stopMsMax: number;
-}
+import { importFile } from './files.ts';
+import { accessTo } from './wires.ts';
 
 type Texts = 'user' | 'pass-file' | 'cacert' | 'cert' | 'key' | 'sni' | 'secret-file';
 type Switches = 'cut-over' | 'abort' | `from-${'tls' | 'any-name' | 'insecure'}`;
@@ -56,7 +48,7 @@ export function readImport(
   const flags = Object.entries(values).filter(([name]) => name.startsWith(PREFIX));
   if (!isLive) {
     if (flags.length > 0) throw new UsageError(`--${flags[0][0]} needs a server in --from`);
-    return { ...command, from };
+    return { ...command, from: from === undefined ? from : importFile(from) };
   }
   try {
     const own = Object.fromEntries(
@@ -75,14 +67,14 @@ function accessOf(
   flags: Parameters<typeof readDestination>[0],
   from: string,
   environment: NodeJS.ProcessEnv,
-): Access {
+): ImportAccess {
   const { addresses, login, tls } = readDestination(flags, [from], environment);
   const { user, password, database } = login;
   if (database) throw new UsageError('an import takes all databases: leave out the number');
   const hasLogin = password !== undefined && (password !== '' || user !== undefined);
-  return {
+  return accessTo({
     address: addresses[0],
     credentials: hasLogin ? { password, ...(user !== undefined && { user }) } : undefined,
     tls: createTlsClient(tls, addresses),
-  };
+  });
 }

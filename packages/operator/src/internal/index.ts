@@ -35,5 +35,17 @@ export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';
 export { type ExtensionVersion, extensionVersionsOf } from '../health/extension-health.ts';
 export { lostWritesNotes } from '../health/lost-writes.ts';
+export { ImportError, Stopped } from '../import/errors.ts';
 export { type FileKey, fileKeys } from '../import/file-keys.ts';
+export { Import } from '../import/import.ts';
+export type { ImportPlan, ImportResult } from '../import/job.ts';
+export type {
+  ImportAccess,
+  ImportCommand,
+  ImportFile,
+  ImportHost,
+  ImportOutput,
+  Wire,
+} from '../import/ports.ts';
+export { StopSignal, type Task } from '../import/tasks.ts';
 export { ValueDigest } from '../import/value-digest.ts';

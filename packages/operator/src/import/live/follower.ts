@@ -1,16 +1,16 @@
 // Passes the snapshot and the stream of one primary of the source to all shards. It keeps no state that a new run would miss:
 // after any disruption it reads the shards' records, and continues where they are.
 
-import { EventEmitter, once } from 'node:events';
 import type { Reply } from '@slotmesh/resp';
 import type { ImportPosition, ImportRecord } from '@slotmesh/slot-migration/internal';
+import { all, Disruption, ImportError, retry } from '../errors.ts';
+import { Channel, nameOf } from '../servers.ts';
+import { sendSnapshot } from '../snapshot-sender.ts';
+import { importCommand, type Shard, type Target } from '../target.ts';
+import { Condition, type StopSignal, type Task } from '../tasks.ts';
 import { BLOCK_BYTES } from './byte-log.ts';
-import { all, Disruption, ImportError, retry } from './errors.ts';
-import { Channel, nameOf } from './servers.ts';
-import { sendSnapshot } from './snapshot-sender.ts';
 import type { Source } from './source.ts';
 import { SourceLink } from './source-link.ts';
-import { importCommand, type Shard, type Target } from './target.ts';
 
 /** The part of the stream that is in flight to a shard at a time. */
 const ROUND_BYTES: number = 8 * BLOCK_BYTES;
@@ -24,7 +24,7 @@ export interface FollowerParts {
   readonly source: Source;
   readonly target: Target;
   readonly record: ImportRecord;
-  readonly signal: AbortSignal;
+  readonly signal: StopSignal;
   disrupted(reason: string): void;
   note(text: string): void;
 }
@@ -42,7 +42,7 @@ export class Follower {
   readonly #part: number;
   readonly #toSource: Channel;
   readonly #toTarget: Channel;
-  readonly #events = new EventEmitter().setMaxListeners(0);
+  readonly #events = { work: new Condition(), round: new Condition() };
   #link: SourceLink | null = null;
   /** Rounds that have begun, and the last one that has succeeded. */
   #begunRounds = 0;
@@ -64,33 +64,35 @@ export class Follower {
   }
 
   /** Ends only with an error, or with the reason of the signal. */
-  async run(): Promise<void> {
+  *run(): Task<void> {
     const { signal, disrupted } = this.#parts;
     const close = (): void => {
       this.#link?.close();
       this.#toSource.close();
       this.#toTarget.close();
+      this.#events.work.notify();
+      this.#events.round.notify();
     };
-    signal.addEventListener('abort', close);
+    signal.onStop(close);
     const failed = (reason: string): void => {
       this.isFollowing = false;
       disrupted(reason);
-      this.#events.emit('round');
+      this.#events.round.notify();
     };
-    await retry(signal, failed, (progressed) => this.#attempt(progressed)).finally(close);
+    yield* retry(signal, failed, (progressed) => this.#attempt(progressed));
   }
 
   /** Has the shards confirm their positions, also if the source is idle. */
   wake(): void {
     this.#isRoundWanted = true;
-    this.#events.emit('work');
+    this.#events.work.notify();
   }
 
   /** The offset of the source now. @throws Disruption */
-  async sourceOffset(channel: Channel): Promise<number> {
+  *sourceOffset(channel: Channel): Task<number> {
     const link = this.#link;
     if (link === null || !this.isFollowing) throw new Disruption(INTERRUPTED);
-    const info = await channel.info(link.server, 'replication');
+    const info = yield* channel.info(link.server, 'replication');
     if (info.get('role') === 'master' && info.get('master_replid') === link.history) {
       return Number(info.get('master_repl_offset'));
     }
@@ -104,52 +106,54 @@ export class Follower {
     this.#toTarget.close();
   }
 
-  async untilFollowing(): Promise<void> {
-    while (!this.isFollowing) await this.#next('round');
+  *untilFollowing(): Task<void> {
+    while (!this.isFollowing) yield* this.#next('round');
   }
 
   /** Resolves when the shards have confirmed that they have all that the source has written before this call. @throws Disruption */
-  async catchUp(channel: Channel): Promise<void> {
+  *catchUp(channel: Channel): Task<void> {
     const link = this.#link;
-    const offset = await this.sourceOffset(channel);
+    const offset = yield* this.sourceOffset(channel);
     const round = this.#begunRounds + 1;
     this.wake();
     while (this.#doneRound < round || this.appliedOffset < offset) {
       if (this.#link !== link || !this.isFollowing) throw new Disruption(INTERRUPTED);
-      await this.#next('round');
+      yield* this.#next('round');
     }
   }
 
-  async #next(event: 'work' | 'round'): Promise<void> {
+  *#next(event: 'work' | 'round'): Task<void> {
     const { signal } = this.#parts;
-    await once(this.#events, event, { signal }).catch(() => signal.throwIfAborted());
+    signal.check();
+    yield* this.#events[event].wait();
+    signal.check();
   }
 
-  async #attempt(progressed: () => void): Promise<never> {
+  *#attempt(progressed: () => void): Task<never> {
     const { target, record } = this.#parts;
-    const shards = await target.shardsOf(record.id);
+    const shards = yield* target.shardsOf(record.id);
     const positions = shards.map((shard) => shard.record.parts[this.#part].position);
-    const link = this.#usableLink(positions) ?? (await this.#connect(positions));
+    const link = this.#usableLink(positions) ?? (yield* this.#connect(positions));
     let offsets = positions.map((position) => position?.offset ?? 0);
     if (link.snapshot !== null) {
-      await this.#copy(link, shards, progressed);
+      yield* this.#copy(link, shards, progressed);
       offsets = shards.map(() => link.stream.start);
     }
     this.#isRoundWanted = true;
     for (;;) {
       const from = Math.min(...offsets);
-      while (link.stream.end === from && !this.#isRoundWanted) await this.#awaitBytes(link);
+      while (link.stream.end === from && !this.#isRoundWanted) yield* this.#awaitBytes(link);
       if (link.stream.end === from && link.failure !== null) throw link.failure;
       const to = Math.min(link.stream.end, from + ROUND_BYTES);
-      await this.#round(link, shards, offsets, to);
+      yield* this.#round(link, shards, offsets, to);
       offsets = offsets.map((offset) => Math.max(offset, to));
       progressed();
     }
   }
 
-  async #awaitBytes(link: SourceLink): Promise<void> {
+  *#awaitBytes(link: SourceLink): Task<void> {
     if (link.failure !== null) throw link.failure;
-    await this.#next('work');
+    yield* this.#next('work');
   }
 
   /** After a failure of the cluster, the link and its log may still have what the shards need. */
@@ -161,15 +165,15 @@ export class Follower {
     return positions.every(isCovered) ? link : null;
   }
 
-  async #connect(positions: readonly (ImportPosition | null)[]): Promise<SourceLink> {
+  *#connect(positions: readonly (ImportPosition | null)[]): Task<SourceLink> {
     const { source, record, signal, note } = this.#parts;
     this.#link?.close();
-    const primary = (await source.primariesOf(record.parts, this.#toSource))[this.#part];
-    const link = await SourceLink.open(source.access, primary, () => this.#events.emit('work'));
+    const primary = (yield* source.primariesOf(record.parts, this.#toSource))[this.#part];
+    const link = new SourceLink(source.access, primary, () => this.#events.work.notify());
     this.#link = link;
     try {
-      signal.throwIfAborted();
-      await link.synchronize(positions);
+      signal.check();
+      yield* link.synchronize(positions);
     } catch (error) {
       link.close();
       throw error;
@@ -187,7 +191,7 @@ export class Follower {
     return link;
   }
 
-  async #copy(link: SourceLink, shards: readonly Shard[], progressed: () => void): Promise<void> {
+  *#copy(link: SourceLink, shards: readonly Shard[], progressed: () => void): Task<void> {
     const { target, record, signal } = this.#parts;
     const loaded = (bytes: number): void => {
       this.snapshotBytes = bytes;
@@ -195,57 +199,58 @@ export class Follower {
     };
     this.listener?.(null);
     this.snapshotBytes = 0;
-    await sendSnapshot(
+    const place = { offset: 0 };
+    yield* sendSnapshot(
       { access: target.access, shards, record, part: this.#part, signal, loaded },
-      this.#snapshotPieces(link),
+      () => this.#snapshotPiece(link, place),
     );
     const end = importCommand('LOADED', record.id, this.#part, link.history, link.stream.start);
-    await target.broadcast(shards, [end], this.#toTarget);
+    yield* target.broadcast(shards, [end], this.#toTarget);
     link.snapshot = null;
   }
 
-  async *#snapshotPieces(link: SourceLink): AsyncGenerator<Uint8Array> {
+  *#snapshotPiece(link: SourceLink, place: { offset: number }): Task<Uint8Array | null> {
     const snapshot = link.snapshot!;
-    for (let offset = 0; offset < snapshot.end || !link.isSnapshotComplete; ) {
-      if (offset === snapshot.end) {
-        await this.#awaitBytes(link);
-        continue;
-      }
-      const [[, bytes]] = snapshot.pieces(offset, Math.min(snapshot.end, offset + BLOCK_BYTES));
-      yield bytes;
-      offset += bytes.length;
-      snapshot.trim(offset);
-      link.trimmed();
+    const { offset } = place;
+    snapshot.trim(offset);
+    link.trimmed();
+    while (offset === snapshot.end) {
+      if (link.isSnapshotComplete) return null;
+      yield* this.#awaitBytes(link);
     }
+    const [[, bytes]] = snapshot.pieces(offset, Math.min(snapshot.end, offset + BLOCK_BYTES));
+    place.offset += bytes.length;
+    return bytes;
   }
 
   /** Brings each shard from its offset to `to`. */
-  async #round(
+  *#round(
     link: SourceLink,
     shards: readonly Shard[],
     offsets: readonly number[],
     to: number,
-  ): Promise<void> {
+  ): Task<void> {
     const { listener } = this;
+    const channel = this.#toTarget;
     const head = ['STREAM', this.#parts.record.id, this.#part, link.history];
     const round = ++this.#begunRounds;
     this.#isRoundWanted = false;
-    const send = async (shard: Shard, i: number): Promise<number> => {
+    const send = function* (shard: Shard, i: number): Task<number> {
       const pieces = link.stream.pieces(offsets[i], to);
       if (pieces.length === 0) pieces.push([offsets[i], new Uint8Array(0)]);
       const commands = pieces.map(([at, bytes]) =>
         importCommand(...head, at, listener === null ? 'QUIET' : 'KEYS', bytes),
       );
-      const replies = (await this.#toTarget.call(shard, commands)) as [number, Reply[] | null][];
+      const replies = (yield* channel.call(shard, commands)) as [number, Reply[] | null][];
       for (const [, keys] of replies) listener?.(keys);
       return Number(replies[replies.length - 1][0]);
     };
-    this.appliedOffset = Math.min(...(await all(shards.map(send))));
+    this.appliedOffset = Math.min(...(yield* all(shards.map(send))));
     this.#doneRound = round;
     this.isFollowing = true;
     if (link.stream.end - to < ROUND_BYTES && link.failure === null) this.#snapshots = 0;
     link.stream.trim(to - TAIL_BYTES);
     link.trimmed();
-    this.#events.emit('round');
+    this.#events.round.notify();
   }
 }

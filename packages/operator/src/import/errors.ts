@@ -1,10 +1,9 @@
-// The three ways in which a step of an import ends early, and the loop that outlasts one of them.
+// The three ways in which a step of an import { ReplyError } from '@slotmesh/resp';
 
-import { setTimeout as delay } from 'node:timers/promises';
-import { ConnectionError } from '@slotmesh/connect';
 import { ReplyError } from '@slotmesh/resp';
 import { type ClusterReply, MigrationError, NoReply } from '@slotmesh/slot-migration';
 import { IMPORT_FAILED, IMPORT_POSITION } from '@slotmesh/slot-migration/internal';
+import { now, type StopSignal, scheduler, sleep, type Task } from './tasks.ts';
 
 /** The import cannot continue. The message says what to do. */
 export class ImportError extends Error {
@@ -53,40 +52,48 @@ export function errorOf(reply: ClusterReply, server: string, command: string): E
 
 export function isPassing(error: unknown): error is Error {
   if (error instanceof MigrationError) return error.isPassing;
-  return error instanceof Disruption || error instanceof ConnectionError;
+  return error instanceof Disruption;
 }
 
 /** Repeats work after disruptions, until it has made no progress for a minute. The work reports its progress. */
-export async function retry<T>(
-  signal: AbortSignal | null,
+export function* retry<T>(
+  signal: StopSignal | null,
   disrupted: (reason: string) => void,
-  work: (progressed: () => void) => Promise<T>,
-): Promise<T> {
+  work: (progressed: () => void) => Task<T>,
+): Task<T> {
   let failingSinceMs: number | null = null;
   const progressed = (): void => {
     failingSinceMs = null;
   };
   for (;;) {
-    signal?.throwIfAborted();
+    signal?.check();
     try {
-      return await work(progressed);
+      return yield* work(progressed);
     } catch (error) {
-      signal?.throwIfAborted();
+      signal?.check();
       if (!isPassing(error)) throw error;
-      failingSinceMs ??= performance.now();
-      if (performance.now() - failingSinceMs > PATIENCE_MS) {
+      failingSinceMs ??= yield* now();
+      if ((yield* now()) - failingSinceMs > PATIENCE_MS) {
         throw new ImportError('TIMED_OUT', `no progress for a minute: ${error.message}`);
       }
       disrupted(error.message);
-      await delay(RETRY_DELAY_MS);
+      yield* sleep(RETRY_DELAY_MS);
     }
   }
 }
 
-/** Like `Promise.all`, but no work is left in flight after a failure. A failure that does not pass comes first. */
-export async function all<T>(promises: readonly Promise<T>[]): Promise<T[]> {
-  const outcomes = await Promise.allSettled(promises);
-  const errors = outcomes.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
+/** Runs the tasks at the same time. None is left in flight after a failure. A failure that does not pass comes first. */
+export function* all<T>(tasks: readonly Task<T>[]): Task<T[]> {
+  const values: T[] = [];
+  const errors: unknown[] = [];
+  const { start } = yield* scheduler();
+  for (const running of tasks.map(start)) {
+    try {
+      values.push(yield* running.result());
+    } catch (error) {
+      errors.push(error);
+    }
+  }
   if (errors.length > 0) throw errors.find((error) => !isPassing(error)) ?? errors[0];
-  return outcomes.map((one) => (one as PromiseFulfilledResult<T>).value);
+  return values;
 }

@@ -1,18 +1,13 @@
-// The import of an RDB file: it reads the file once to check it, once to copy it, and once to compare the cluster with it.
+// The import { SlotSet } from '@slotmesh/crc16-slots';
 
-import { createHash } from 'node:crypto';
-import { basename, dirname } from 'node:path';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import {
-  extensionsOf,
-  type FileKey,
-  fileKeys,
-  RdbCensus,
-  requirementText,
-} from '@slotmesh/operator/internal';
+import { requirementText } from '@slotmesh/rdb/internal';
+import { textOf } from '@slotmesh/resp/internal';
 import { databasesOf, type ImportRecord } from '@slotmesh/slot-migration/internal';
-import { BackupDirectory, BackupDirectoryError } from '../backup-directory.ts';
-import { ImportError, refuse, retry } from './errors.ts';
+import { extensionsOf } from '../../admin/extensions.ts';
+import { RdbCensus } from '../../backup/rdb-census.ts';
+import { ImportError, refuse, retry } from '../errors.ts';
+import { type FileKey, fileKeys } from '../file-keys.ts';
 import {
   begin,
   finish,
@@ -21,13 +16,15 @@ import {
   REPLICAS_MS_MAX,
   requireEmpty,
   runningImport,
-} from './job.ts';
-import { dataDiffer, digestOf, readKeys, type Side, TARGET_GREETING } from './key-states.ts';
-import { writeLibraries } from './libraries.ts';
-import { checkRoom, type Load, megabytes } from './preflight.ts';
-import { nameOf } from './servers.ts';
-import { sendSnapshot } from './snapshot-sender.ts';
-import { importCommand, type Shard } from './target.ts';
+} from '../job.ts';
+import { dataDiffer, digestOf, readKeys, type Side, TARGET_GREETING } from '../key-states.ts';
+import { writeLibraries } from '../libraries.ts';
+import type { ImportFile } from '../ports.ts';
+import { checkRoom, type Load, megabytes } from '../preflight.ts';
+import { nameOf } from '../servers.ts';
+import { sendSnapshot } from '../snapshot-sender.ts';
+import { importCommand, type Shard } from '../target.ts';
+import { given, type StopSignal, type Task } from '../tasks.ts';
 
 const KEYS_PER_BATCH = 500;
 
@@ -36,34 +33,31 @@ export class RdbFile {
   readonly name: string;
   readonly census: RdbCensus = new RdbCensus(SlotSet.ALL);
   readonly sizeBytes: number = 0;
-  readonly #path: string;
+  readonly #file: ImportFile;
 
-  /** Reads the whole file. @throws ImportError, BackupDirectoryError */
-  constructor(path: string) {
-    this.#path = path;
-    const hash = createHash('sha256');
+  /** Reads the whole file. @throws ImportError */
+  constructor(file: ImportFile) {
+    this.#file = file;
+    this.name = file.identify();
     try {
       for (const chunk of this.chunks()) {
-        hash.update(chunk);
         this.census.push(chunk);
         this.sizeBytes += chunk.length;
       }
       this.census.end();
     } catch (error) {
-      if (error instanceof BackupDirectoryError) throw error;
-      refuse(`${path} cannot be imported: ${(error as Error).message}`);
+      refuse(`${file.path} cannot be imported: ${(error as Error).message}`);
     }
-    this.name = `${basename(path)} (SHA-256 ${hash.digest('hex').slice(0, 16)})`;
   }
 
   /** Each chunk is valid until the next. */
   chunks(): Iterable<Uint8Array> {
-    return new BackupDirectory(dirname(this.#path)).read(basename(this.#path));
+    return this.#file.chunks();
   }
 
   get load(): Load {
     const { databaseMax, libraries } = this.census;
-    const nameIn = (code: Uint8Array) => /name=(\S+)/i.exec(Buffer.from(code).toString())?.[1];
+    const nameIn = (code: Uint8Array) => /name=(\S+)/i.exec(textOf(code))?.[1];
     return {
       databaseMax,
       parts: [{ slots: SlotSet.ALL, bytes: this.sizeBytes }],
@@ -73,18 +67,18 @@ export class RdbFile {
 }
 
 /** Changes nothing. @throws ImportError, Disruption */
-export async function planFileImport(
+export function* planFileImport(
   job: Job,
   shards: readonly Shard[],
   file: RdbFile,
-): Promise<ImportPlan> {
+): Task<ImportPlan> {
   const { target, output, disrupted } = job;
   const { census, load } = file;
   if (shards.some(({ record }) => record?.state === 'fenced')) {
     refuse('an interrupted cut-over may have fenced its source. Finish it, or give --abort first');
   }
   for (const shard of shards) {
-    const [modules] = await target.channel.call(shard, [['INFO', 'modules']]);
+    const [modules] = yield* target.channel.call(shard, [['INFO', 'modules']]);
     const lacking = [...census.extensions].find((name) => !extensionsOf(modules).includes(name));
     if (lacking)
       refuse(`the file has values of ${requirementText(lacking)}, which ${nameOf(shard)} lacks`);
@@ -95,63 +89,63 @@ export async function planFileImport(
     `1. Copy ${census.keys} keys from ${file.name} to ${shards.map(nameOf).join(', ')}.`,
     '2. Compare all values and expiry times with the file, and let the cluster serve clients.',
     'The cluster refuses commands on keys until then. Later writes of the source are not in the file.',
-    ...(resumed === null ? await requireEmpty(target, shards, load.libraries) : []),
-    ...(await checkRoom(target, shards, load)),
+    ...(resumed === null ? yield* requireEmpty(target, shards, load.libraries) : []),
+    ...(yield* checkRoom(target, shards, load)),
   ];
-  const start = async (signal: AbortSignal) => {
-    const record = resumed ?? (await begin(job, signal, file.name, load.parts));
-    const verified = await retry(signal, disrupted, async (progressed) => {
-      const now = await target.shardsOf(record.id);
-      await writeLibraries(target.channel, now, load.libraries);
+  const start = function* (signal: StopSignal) {
+    const record = resumed ?? (yield* begin(job, signal, file.name, load.parts));
+    const verified = yield* retry(signal, disrupted, function* (progressed) {
+      const now = yield* target.shardsOf(record.id);
+      yield* writeLibraries(target.channel, now, load.libraries);
       if (now.some((shard) => shard.record.parts[0].position === null)) {
         output.step('Copy the keys');
-        await copy(job, signal, now, record, file);
+        yield* copy(job, signal, now, record, file);
         progressed();
       }
       output.step('Compare all values and expiry times');
-      await compare(job, signal, now, file);
-      await target.replicate(now, importCommand('STATE', record.id, 'COPYING'), REPLICAS_MS_MAX);
+      yield* compare(job, signal, now, file);
+      yield* target.replicate(now, importCommand('STATE', record.id, 'COPYING'), REPLICAS_MS_MAX);
       return now;
     });
-    await finish(job, record.id, [0], verified);
+    yield* finish(job, record.id, [0], verified);
     return { text: 'The cluster has the data and serves clients', keysCompared: census.keys };
   };
   return { lines, start };
 }
 
-async function copy(
+function* copy(
   { target, output }: Job,
-  signal: AbortSignal,
+  signal: StopSignal,
   shards: readonly Shard[],
   record: ImportRecord,
   file: RdbFile,
-): Promise<void> {
+): Task<void> {
   const loaded = (copiedBytes: number): void => {
     const text = `${megabytes(copiedBytes)} of ${megabytes(file.sizeBytes)} copied`;
     output.status(text, { phase: 'copying', copiedBytes });
   };
-  await sendSnapshot(
-    { access: target.access, shards, record, part: 0, signal, loaded },
-    file.chunks(),
+  const chunks = file.chunks()[Symbol.iterator]();
+  yield* sendSnapshot({ access: target.access, shards, record, part: 0, signal, loaded }, () =>
+    given(chunks.next().value ?? null),
   );
-  await target.broadcast(shards, [importCommand('LOADED', record.id, 0, 'file', 0)]);
+  yield* target.broadcast(shards, [importCommand('LOADED', record.id, 0, 'file', 0)]);
 }
 
 /** The cluster has each key of the file. If it has the same number of keys, it has no other. */
-async function compare(
+function* compare(
   { target, output }: Job,
-  signal: AbortSignal,
+  signal: StopSignal,
   shards: readonly Shard[],
   file: RdbFile,
-): Promise<void> {
+): Task<void> {
   const side = { channel: target.channel, owners: shards, greeting: TARGET_GREETING };
   let keysCompared = 0;
   for (const keys of fileKeys(file.chunks())) {
     for (const database of new Set(keys.map((one) => one.database))) {
       const own = keys.filter((one) => one.database === database);
       for (let i = 0; i < own.length; i += KEYS_PER_BATCH) {
-        signal.throwIfAborted();
-        await compareBatch(side, database, own.slice(i, i + KEYS_PER_BATCH));
+        signal.check();
+        yield* compareBatch(side, database, own.slice(i, i + KEYS_PER_BATCH));
       }
     }
     keysCompared += keys.length;
@@ -159,7 +153,7 @@ async function compare(
   }
   let present = 0;
   for (const shard of shards) {
-    for (const count of databasesOf(await target.channel.info(shard, 'keyspace')).values()) {
+    for (const count of databasesOf(yield* target.channel.info(shard, 'keyspace')).values()) {
       present += count;
     }
   }
@@ -168,9 +162,9 @@ async function compare(
   throw new ImportError('DATA_DIFFER', `the verification has failed: ${problem}`);
 }
 
-async function compareBatch(side: Side, database: number, keys: readonly FileKey[]): Promise<void> {
+function* compareBatch(side: Side, database: number, keys: readonly FileKey[]): Task<void> {
   const names = keys.map(({ key }) => key);
-  const states = await readKeys(side, database, names);
+  const states = yield* readKeys(side, database, names);
   const differences = keys.flatMap(({ key, expiry, digest }, i) => {
     const { payload, expiry: found } = states[i];
     if (payload === null) return { database, key, problem: 'is missing' };

@@ -1,20 +1,19 @@
 // The cluster that imports: its shards with their records, and CLUSTER IMPORT for all of them.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import type { SurveyedNode } from '@slotmesh/operator';
 import type { CommandArgument, Reply } from '@slotmesh/resp';
 import type { Info } from '@slotmesh/resp/internal';
-import { type ImportRecord, parseImportRecord } from '@slotmesh/slot-migration/internal';
-import { all, Disruption, ImportError } from './errors.ts';
 import {
-  type Access,
-  Channel,
-  ClusterSurvey,
   type Command,
-  nameOf,
-  type Server,
-  serverOf,
-} from './servers.ts';
+  type ImportRecord,
+  parseImportRecord,
+} from '@slotmesh/slot-migration/internal';
+import type { SurveyedNode } from '../admin/survey.ts';
+import type { Server } from './connection.ts';
+import { all, Disruption, ImportError } from './errors.ts';
+import type { ImportAccess } from './ports.ts';
+import { Channel, ClusterSurvey, nameOf, serverOf } from './servers.ts';
+import type { Task } from './tasks.ts';
 
 /** A shard, by its primary. */
 export interface Shard extends Server {
@@ -31,20 +30,20 @@ export function importCommand(...words: readonly (CommandArgument | number)[]): 
 }
 
 export class Target {
-  readonly access: Access;
+  readonly access: ImportAccess;
   /** For the main line of the import. */
   readonly channel: Channel;
   readonly #survey: ClusterSurvey;
 
-  constructor(access: Access) {
+  constructor(access: ImportAccess) {
     this.access = access;
     this.channel = new Channel(access);
     this.#survey = new ClusterSurvey(access);
   }
 
   /** @throws Disruption unless each slot has one primary that answers */
-  async shards(): Promise<Shard[]> {
-    const nodes = await this.#survey.nodes();
+  *shards(): Task<Shard[]> {
+    const nodes = yield* this.#survey.nodes();
     return ownersOfAll(nodes, 'the cluster').map((node) => {
       const { info } = node.report!;
       return {
@@ -59,8 +58,8 @@ export class Target {
   }
 
   /** The shards, which all have to be part of this import. */
-  async shardsOf(id: string): Promise<(Shard & { readonly record: ImportRecord })[]> {
-    return (await this.shards()).map((shard) => {
+  *shardsOf(id: string): Task<(Shard & { readonly record: ImportRecord })[]> {
+    return (yield* this.shards()).map((shard) => {
       const { record, info } = shard;
       if (record?.id === id) return { ...shard, record };
       if (info.get('loading') === '1') throw new Disruption(`${nameOf(shard)} is loading its data`);
@@ -76,20 +75,21 @@ export class Target {
     shards: readonly Shard[],
     commands: readonly Command[],
     channel: Channel = this.channel,
-  ): Promise<Reply[][]> {
+  ): Task<Reply[][]> {
     return all(shards.map((shard) => channel.call(shard, commands)));
   }
 
   /** Sends a command, and waits for the replicas that are online. Returns the shards in which one lags. */
-  async replicate(shards: readonly Shard[], command: Command, waitMs: number): Promise<Shard[]> {
-    const send = async (shard: Shard): Promise<Shard[]> => {
-      const info = await this.channel.info(shard, 'replication');
+  *replicate(shards: readonly Shard[], command: Command, waitMs: number): Task<Shard[]> {
+    const { channel } = this;
+    const send = function* (shard: Shard): Task<Shard[]> {
+      const info = yield* channel.info(shard, 'replication');
       const online = [...info.values()].filter((line) => line.includes('state=online')).length;
       const wait = ['WAIT', String(online), String(waitMs)];
-      const [, count] = await this.channel.call(shard, [command, wait]);
+      const [, count] = yield* channel.call(shard, [command, wait]);
       return Number(count) < online ? [shard] : [];
     };
-    return (await all(shards.map(send))).flat();
+    return (yield* all(shards.map(send))).flat();
   }
 
   close(): void {

@@ -1,6 +1,5 @@
-// What the two kinds of import share: their surroundings, and the first and the last step at the shards.
+// What the two kinds of import type { SlotSet } from '@slotmesh/crc16-slots';
 
-import { randomUUID } from 'node:crypto';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { keyCountOf } from '@slotmesh/slot-migration';
 import {
@@ -8,11 +7,12 @@ import {
   type ImportRecord,
   type Libraries,
 } from '@slotmesh/slot-migration/internal';
-import type { ToolOutput } from '../output.ts';
 import { all, refuse, retry } from './errors.ts';
 import { readLibraries } from './libraries.ts';
+import type { ImportOutput } from './ports.ts';
 import { nameOf } from './servers.ts';
 import { importCommand, type Shard, type Target } from './target.ts';
+import type { StopSignal, Task } from './tasks.ts';
 
 /** How long a step waits for the replicas of the cluster, while clients of the source write and while they cannot. */
 export const REPLICAS_MS_MAX = 20_000;
@@ -20,17 +20,20 @@ export const FENCED_REPLICAS_MS_MAX = 500;
 
 export interface Job {
   readonly target: Target;
-  readonly output: ToolOutput;
+  readonly output: ImportOutput;
+  uniqueId(): string;
   /** Notes a failure that is being retried. */
   disrupted(reason: string): void;
 }
 
+/** What an import will do. */
 export interface ImportPlan {
   readonly lines: readonly string[];
   /** Null if there is nothing to do. It ends with the signal's reason if that stops it. */
-  readonly start: ((signal: AbortSignal) => Promise<ImportResult>) | null;
+  readonly start: ((signal: StopSignal) => Task<ImportResult>) | null;
 }
 
+/** What an import has done. */
 export interface ImportResult {
   readonly text: string;
   readonly keysCompared?: number;
@@ -48,11 +51,11 @@ export function runningImport(shards: readonly Shard[]): ImportRecord | null {
 }
 
 /** Returns a remark if a new import would delete an unfinished one. @throws ImportError */
-export async function requireEmpty(
+export function* requireEmpty(
   { channel }: Target,
   shards: readonly Shard[],
   wanted: Libraries,
-): Promise<string[]> {
+): Task<string[]> {
   for (const shard of shards.filter(({ isImporting }) => !isImporting)) {
     const keys = keyCountOf(shard.info);
     if (keys > 0) refuse(`an import needs an empty cluster, and ${nameOf(shard)} has ${keys} keys`);
@@ -62,27 +65,27 @@ export async function requireEmpty(
     const source = former.record?.source ?? 'another source';
     return [`This deletes the keys of an unfinished import from ${source}.`];
   }
-  const [other] = [...(await readLibraries(channel, shards)).keys()].filter((n) => !wanted.has(n));
+  const [other] = [...(yield* readLibraries(channel, shards)).keys()].filter((n) => !wanted.has(n));
   if (other !== undefined) refuse(`the source lacks the cluster's function library ${other}`);
   return [];
 }
 
 /** Gives each shard the record of a new import. */
-export async function begin(
-  { target, disrupted }: Job,
-  signal: AbortSignal,
+export function* begin(
+  { target, disrupted, uniqueId }: Job,
+  signal: StopSignal,
   source: string,
   layout: readonly { readonly slots: SlotSet }[],
-): Promise<ImportRecord> {
+): Task<ImportRecord> {
   const parts = layout.map(({ slots }) => ({ slots, position: null }));
-  const common = { version: 1, id: randomUUID(), source, state: 'copying', parts } as const;
-  return retry(signal, disrupted, async () => {
-    const shards = await target.shards();
+  const common = { version: 1, id: uniqueId(), source, state: 'copying', parts } as const;
+  return yield* retry(signal, disrupted, function* () {
+    const shards = yield* target.shards();
     const send = (shard: Shard) => {
       const text = formatImportRecord({ ...common, slots: shard.slots });
       return target.replicate([shard], importCommand('BEGIN', text), REPLICAS_MS_MAX);
     };
-    await all(shards.map(send));
+    yield* all(shards.map(send));
     return { ...common, slots: shards[0].slots };
   });
 }
@@ -91,20 +94,24 @@ export async function begin(
  * Lets the shards serve clients. The first that does has saved the decision, so this is never stopped, and a new run completes it.
  * `offsets` are those that were verified.
  */
-export async function finish(
+export function* finish(
   { target, output, disrupted }: Job,
   id: string,
   offsets: readonly number[],
   known: readonly Shard[] | null,
-): Promise<void> {
+): Task<void> {
   const command = importCommand('FINISH', id, offsets.join());
   let shards = known;
   const failed = (reason: string): void => {
     shards = null;
     disrupted(reason);
   };
-  const lagging = await retry(null, failed, async () =>
-    target.replicate(shards ?? (await target.shardsOf(id)), command, FENCED_REPLICAS_MS_MAX),
-  );
+  const lagging = yield* retry(null, failed, function* () {
+    return yield* target.replicate(
+      shards ?? (yield* target.shardsOf(id)),
+      command,
+      FENCED_REPLICAS_MS_MAX,
+    );
+  });
   for (const shard of lagging) output.note(`A replica of ${nameOf(shard)} is still catching up.`);
 }

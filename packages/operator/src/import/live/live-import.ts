@@ -1,11 +1,8 @@
-// The import of a running source: it copies and follows, and for a cut-over verifies, fences the source, and lets the cluster serve.
+// The import { keyCountOf } from '@slotmesh/slot-migration';
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { keyCountOf } from '@slotmesh/slot-migration';
 import type { ImportRecord } from '@slotmesh/slot-migration/internal';
-import { all, Disruption, ImportError, isPassing, retry, Stopped } from './errors.ts';
-import { Fence, READ_FENCE, showsFence } from './fence.ts';
-import { Follower } from './follower.ts';
+import { all, Disruption, ImportError, isPassing, retry, Stopped } from '../errors.ts';
 import {
   begin,
   FENCED_REPLICAS_MS_MAX,
@@ -16,22 +13,19 @@ import {
   REPLICAS_MS_MAX,
   requireEmpty,
   runningImport,
-} from './job.ts';
-import { SOURCE_GREETING, TARGET_GREETING } from './key-states.ts';
-import { readLibraries, writeLibraries } from './libraries.ts';
-import type { ImportCommand } from './options.ts';
-import {
-  checkRoom,
-  crossSlotRemarks,
-  loadOf,
-  megabytes,
-  remarksOn,
-  requireSource,
-} from './preflight.ts';
-import { Channel, nameOf } from './servers.ts';
+} from '../job.ts';
+import { SOURCE_GREETING, TARGET_GREETING } from '../key-states.ts';
+import { readLibraries, writeLibraries } from '../libraries.ts';
+import type { ImportCommand } from '../ports.ts';
+import { checkRoom, crossSlotRemarks, megabytes } from '../preflight.ts';
+import { Channel, nameOf } from '../servers.ts';
+import { importCommand, LostRecord, type Shard } from '../target.ts';
+import { now, StopSignal, scheduler, sleep, type Task, type Timer } from '../tasks.ts';
+import { Fence, READ_FENCE, showsFence } from './fence.ts';
+import { Follower } from './follower.ts';
 import { hasLayout, type Source, type SourcePrimary } from './source.ts';
+import { loadOf, remarksOn, requireSource } from './source-checks.ts';
 import { requireHistory } from './source-link.ts';
-import { importCommand, LostRecord, type Shard } from './target.ts';
 import { Verifier } from './verifier.ts';
 
 /** Each one reads all keys on both sides. */
@@ -43,16 +37,16 @@ const RESTARTS_MAX = 3;
 const WATCH_INTERVAL_MS = 1000;
 
 /** Reads both sides, and changes nothing. @throws ImportError, Disruption */
-export async function planLiveImport(
+export function* planLiveImport(
   job: Job,
   shards: readonly Shard[],
   source: Source,
   { cutsOver, stopMsMax }: ImportCommand,
-): Promise<ImportPlan> {
+): Task<ImportPlan> {
   const { target } = job;
-  const primaries = await source.primaries();
-  await requireSource(source, primaries, shards, cutsOver);
-  const libraries = await readLibraries(source.channel, primaries);
+  const primaries = yield* source.primaries();
+  yield* requireSource(source, primaries, shards, cutsOver);
+  const libraries = yield* readLibraries(source.channel, primaries);
   const running = runningImport(shards);
   const resumed = running !== null && hasLayout(primaries, running.parts) ? running : null;
   for (const [i, primary] of resumed === null ? [] : primaries.entries()) {
@@ -60,7 +54,7 @@ export async function planLiveImport(
     requireHistory(nameOf(primary), primary.info, positions);
   }
   const ownsFence = shards.some(({ record }) => record?.state === 'fenced');
-  const [fence] = await source.channel.exchange(primaries[0], [READ_FENCE]);
+  const [fence] = yield* source.channel.exchange(primaries[0], [READ_FENCE]);
   const keepsFence = showsFence(fence) && !ownsFence;
   const keys = primaries.reduce((sum, { info }) => sum + keyCountOf(info), 0);
   const steps = [
@@ -71,26 +65,26 @@ export async function planLiveImport(
   const lines = [
     ...steps.map((text, i) => `${i + 1}. ${text}.`),
     'The cluster refuses commands on keys until the cut-over.',
-    ...(resumed === null ? await requireEmpty(target, shards, libraries) : []),
+    ...(resumed === null ? yield* requireEmpty(target, shards, libraries) : []),
     ...(keepsFence ? ['The source takes no writes: an earlier cut-over has fenced it.'] : []),
-    ...(await checkRoom(target, shards, loadOf(primaries, libraries))),
-    ...(await remarksOn(source, primaries, target, shards)),
-    ...(await crossSlotRemarks(target, shards)),
+    ...(yield* checkRoom(target, shards, loadOf(primaries, libraries))),
+    ...(yield* remarksOn(source, primaries, target, shards)),
+    ...(yield* crossSlotRemarks(target, shards)),
   ];
-  const start = async (signal: AbortSignal): Promise<ImportResult> => {
-    if (ownsFence) await liftFence(job, source);
+  const start = function* (signal: StopSignal): Task<ImportResult> {
+    if (ownsFence) yield* liftFence(job, source);
     job.output.step('Copy the keys, and follow the writes');
     for (let record = resumed, restarts = 0; ; record = null, restarts++) {
-      record ??= await begin(job, signal, source.name, primaries);
+      record ??= yield* begin(job, signal, source.name, primaries);
       try {
-        return await new LiveImport(job, source, record, { keepsFence, stopMsMax }).run(
+        return yield* new LiveImport(job, source, record, { keepsFence, stopMsMax }).run(
           signal,
           cutsOver,
         );
       } catch (error) {
         // An aborted import stays aborted, and the keys of one that has finished stay.
         const isLost = error instanceof LostRecord && restarts < RESTARTS_MAX;
-        if (!isLost || !(await hasLostOnly(job, record.id, shards))) throw error;
+        if (!isLost || !(yield* hasLostOnly(job, record.id, shards))) throw error;
         job.output.note('A primary has restarted without its data. Starting over.');
       }
     }
@@ -105,22 +99,24 @@ const CUT_OVER_STEPS = [
 ];
 
 /** Whether the shards without the record have other processes than at the start, and none has finished. */
-async function hasLostOnly({ target }: Job, id: string, first: readonly Shard[]): Promise<boolean> {
+function* hasLostOnly({ target }: Job, id: string, first: readonly Shard[]): Task<boolean> {
   const processes = first.map(({ info }) => info.get('run_id'));
-  return (await target.shards()).every(({ record, info }) =>
+  return (yield* target.shards()).every(({ record, info }) =>
     record?.id === id ? record.state !== 'done' : !processes.includes(info.get('run_id')),
   );
 }
 
 /** The source comes first: its clients wait, and the cluster may be down. */
-export async function liftFence({ target, output, disrupted }: Job, source: Source): Promise<void> {
+export function* liftFence({ target, output, disrupted }: Job, source: Source): Task<void> {
   const fence = new Fence(source.channel, (text) => output.note(text));
-  await retry(null, disrupted, async () => fence.lift(await source.primaries()));
+  yield* retry(null, disrupted, function* () {
+    yield* fence.lift(yield* source.primaries());
+  });
   output.note('The source takes writes again.');
-  await retry(null, disrupted, async () => {
-    for (const { record, ...shard } of await target.shards()) {
+  yield* retry(null, disrupted, function* () {
+    for (const { record, ...shard } of yield* target.shards()) {
       if (record?.state !== 'fenced') continue;
-      await target.channel.call(shard, [importCommand('STATE', record.id, 'COPYING')]);
+      yield* target.channel.call(shard, [importCommand('STATE', record.id, 'COPYING')]);
     }
   });
 }
@@ -143,11 +139,12 @@ class LiveImport {
   readonly #source: Source;
   readonly #record: ImportRecord;
   readonly #rules: FenceRules;
-  readonly #controller = new AbortController();
+  readonly #signal = new StopSignal();
   readonly #followers: Follower[];
   #verifier: Verifier | null = null;
   #keysCompared = 0;
   #liftedFences = 0;
+  #attempts = 0;
 
   constructor(job: Job, source: Source, record: ImportRecord, rules: FenceRules) {
     this.#job = job;
@@ -155,7 +152,7 @@ class LiveImport {
     this.#record = record;
     this.#rules = rules;
     const parts = {
-      ...{ source, target: job.target, record, signal: this.#controller.signal },
+      ...{ source, target: job.target, record, signal: this.#signal },
       note: (text: string) => job.output.note(text),
       disrupted: (reason: string) => {
         this.#verifier?.invalidate(reason);
@@ -165,68 +162,77 @@ class LiveImport {
     this.#followers = record.parts.map((_, i) => new Follower(parts, i));
   }
 
-  async run(stop: AbortSignal, cutsOver: boolean): Promise<ImportResult> {
-    const controller = this.#controller;
+  *run(stop: StopSignal, cutsOver: boolean): Task<ImportResult> {
+    const signal = this.#signal;
     // The first reason counts, and ends all other work.
-    const end = (reason: unknown): void => controller.abort(reason);
-    if (stop.aborted) end(stop.reason);
-    stop.addEventListener('abort', () => end(stop.reason));
-    const background = [...this.#followers.map((one) => one.run()), this.#watch()].map((work) =>
-      work.catch(end),
-    );
+    const forget = stop.onStop((reason) => signal.stop(reason));
+    const endsAll = function* (work: Task<void>): Task<void> {
+      try {
+        yield* work;
+      } catch (error) {
+        signal.stop(error);
+      }
+    };
+    const work = [...this.#followers.map((one) => one.run()), this.#watch()];
+    const background = (yield* scheduler()).start(all(work.map(endsAll)));
     let verified: Verified;
     try {
-      await this.#follow();
-      if (!cutsOver) await Promise.all(background);
-      controller.signal.throwIfAborted();
-      verified = await this.#verifyAndFence();
+      yield* retry(signal, this.#job.disrupted, (progressed) => this.#follow(progressed));
+      if (!cutsOver) yield* background.result();
+      verified = yield* retry(signal, this.#job.disrupted, (progressed) =>
+        this.#verifyAndFence(progressed),
+      );
     } finally {
-      end(new Stopped());
-      await Promise.all(background);
+      forget();
+      signal.stop(new Stopped());
+      yield* background.result();
     }
     const { shards, offsets, stoppedAtMs } = verified;
-    await finish(this.#job, this.#record.id, offsets, shards).catch((error: unknown) => {
+    try {
+      yield* finish(this.#job, this.#record.id, offsets, shards);
+    } catch (error) {
       if (!(error instanceof ImportError)) throw error;
       throw new ImportError(error.code, `${error.message}. The source is still fenced`);
-    });
-    const writesStoppedMs = Math.round(performance.now() - stoppedAtMs);
+    }
+    const writesStoppedMs = Math.round((yield* now()) - stoppedAtMs);
     const text = `The cluster has the data and serves clients, ${writesStoppedMs} ms after the source was fenced. Point the clients at the cluster`;
     return { text, keysCompared: this.#keysCompared, writesStoppedMs };
   }
 
   /** Resolves when the cluster has caught up for the first time. */
-  async #follow(): Promise<void> {
-    const { target, output, disrupted } = this.#job;
+  *#follow(progressed: () => void): Task<void> {
+    const { target, output } = this.#job;
     const { channel } = this.#source;
-    await retry(this.#controller.signal, disrupted, async (progressed) => {
-      const primaries = await this.#source.primariesOf(this.#record.parts);
-      const shards = await target.shardsOf(this.#record.id);
-      await writeLibraries(target.channel, shards, await readLibraries(channel, primaries));
-      await this.#catchUp(progressed);
-    });
+    const primaries = yield* this.#source.primariesOf(this.#record.parts);
+    const shards = yield* target.shardsOf(this.#record.id);
+    yield* writeLibraries(target.channel, shards, yield* readLibraries(channel, primaries));
+    yield* this.#catchUp(progressed);
     output.step('The cluster has caught up, and follows the source');
   }
 
-  async #catchUp(progressed: () => void): Promise<void> {
-    await all(this.#followers.map((follower) => follower.untilFollowing()));
+  *#catchUp(progressed: () => void): Task<void> {
+    yield* all(this.#followers.map((follower) => follower.untilFollowing()));
     progressed();
-    await all(this.#followers.map((follower) => follower.catchUp(this.#source.channel)));
+    yield* all(this.#followers.map((follower) => follower.catchUp(this.#source.channel)));
   }
 
   /** Shows the progress. It also makes idle followers notice a failover on either side. */
-  async #watch(): Promise<void> {
-    const { signal } = this.#controller;
+  *#watch(): Task<void> {
+    const signal = this.#signal;
     const channel = new Channel(this.#source.access);
-    signal.addEventListener('abort', () => channel.close());
-    const lagOf = async (follower: Follower): Promise<number | null> => {
+    signal.onStop(() => channel.close());
+    const lagOf = function* (follower: Follower): Task<number | null> {
       follower.wake();
-      const offset = await follower.sourceOffset(channel).catch(() => null);
-      return offset === null ? null : Math.max(0, offset - follower.appliedOffset);
+      try {
+        return Math.max(0, (yield* follower.sourceOffset(channel)) - follower.appliedOffset);
+      } catch {
+        return null;
+      }
     };
     for (;;) {
-      await delay(WATCH_INTERVAL_MS, null, { signal });
-      const lags = await Promise.all(this.#followers.map(lagOf));
-      signal.throwIfAborted();
+      yield* sleep(WATCH_INTERVAL_MS, signal);
+      const lags = yield* all(this.#followers.map(lagOf));
+      signal.check();
       const copiedBytes = this.#followers.reduce((sum, one) => sum + one.snapshotBytes, 0);
       const lagBytes = lags.includes(null) ? null : lags.reduce((a: number, b) => a + b!, 0);
       const phase = lagBytes === null ? 'copying' : this.#verifier ? 'verifying' : 'following';
@@ -241,54 +247,56 @@ class LiveImport {
   }
 
   /** The source is fenced if, and only if, this resolves. */
-  async #verifyAndFence(): Promise<Verified> {
-    const { target, output, disrupted } = this.#job;
-    const { signal } = this.#controller;
+  *#verifyAndFence(progressed: () => void): Task<Verified> {
+    const { target, output } = this.#job;
+    const signal = this.#signal;
     const { channel } = this.#source;
-    let attempts = 0;
-    return retry(signal, disrupted, async (progressed) => {
-      await this.#catchUp(progressed);
-      const primaries = await this.#source.primariesOf(this.#record.parts);
-      const shards = await target.shardsOf(this.#record.id);
-      if (++attempts > VERIFICATIONS_MAX) {
-        throw new ImportError('TIMED_OUT', `${VERIFICATIONS_MAX} verifications were interrupted`);
-      }
-      output.step(CUT_OVER_STEPS[0]);
-      this.#keysCompared = 0;
-      const verifier = new Verifier({
-        source: { channel, owners: primaries, greeting: SOURCE_GREETING },
-        target: { channel: target.channel, owners: shards, greeting: TARGET_GREETING },
-        followers: this.#followers,
-        signal,
-        compared: (keys) => {
-          this.#keysCompared += keys;
-        },
-      });
-      this.#verifier = verifier;
-      try {
-        await verifier.compareAll();
-        return await this.#fence(verifier, shards);
-      } finally {
-        verifier.close();
-        this.#verifier = null;
-      }
+    yield* this.#catchUp(progressed);
+    const primaries = yield* this.#source.primariesOf(this.#record.parts);
+    const shards = yield* target.shardsOf(this.#record.id);
+    if (++this.#attempts > VERIFICATIONS_MAX) {
+      throw new ImportError('TIMED_OUT', `${VERIFICATIONS_MAX} verifications were interrupted`);
+    }
+    output.step(CUT_OVER_STEPS[0]);
+    this.#keysCompared = 0;
+    const verifier = new Verifier({
+      source: { channel, owners: primaries, greeting: SOURCE_GREETING },
+      target: { channel: target.channel, owners: shards, greeting: TARGET_GREETING },
+      followers: this.#followers,
+      signal,
+      compared: (keys) => {
+        this.#keysCompared += keys;
+      },
     });
+    this.#verifier = verifier;
+    try {
+      yield* verifier.compareAll();
+      return yield* this.#fence(verifier, shards);
+    } finally {
+      verifier.close();
+      this.#verifier = null;
+    }
   }
 
-  async #fence(verifier: Verifier, shards: readonly Shard[]): Promise<Verified> {
+  *#fence(verifier: Verifier, shards: readonly Shard[]): Task<Verified> {
     const { target, output } = this.#job;
     const source = this.#source;
     const { id, parts } = this.#record;
     const { keepsFence, stopMsMax } = this.#rules;
     const fence = new Fence(source.channel, (text) => output.note(text));
-    for (const remark of await crossSlotRemarks(target, shards)) output.note(remark);
-    const primaries = await source.primariesOf(parts);
-    const copyLibraries = async () =>
-      writeLibraries(target.channel, shards, await readLibraries(source.channel, primaries));
-    await copyLibraries();
+    for (const remark of yield* crossSlotRemarks(target, shards)) output.note(remark);
+    const primaries = yield* source.primariesOf(parts);
+    const copyLibraries = function* () {
+      yield* writeLibraries(
+        target.channel,
+        shards,
+        yield* readLibraries(source.channel, primaries),
+      );
+    };
+    yield* copyLibraries();
     const mark = importCommand('STATE', id, keepsFence ? 'COPYING' : 'FENCED');
-    await target.replicate(shards, mark, REPLICAS_MS_MAX);
-    await verifier.converge(stopMsMax / 2);
+    yield* target.replicate(shards, mark, REPLICAS_MS_MAX);
+    yield* verifier.converge(stopMsMax / 2);
     output.step(CUT_OVER_STEPS[1]);
     const reason = `the last comparison has exceeded the --stop-limit of ${stopMsMax} ms`;
     const giveUp = (): void => {
@@ -297,26 +305,26 @@ class LiveImport {
       target.channel.close();
       for (const follower of this.#followers) follower.interrupt();
     };
-    let timer: NodeJS.Timeout | undefined;
+    let timer: Timer | undefined;
     try {
-      await fence.raiseAtReplicas(primaries);
-      await this.#requireSamePrimaries(primaries);
+      yield* fence.raiseAtReplicas(primaries);
+      yield* this.#requireSamePrimaries(primaries);
       verifier.check();
-      const stoppedAtMs = performance.now();
-      timer = setTimeout(giveUp, stopMsMax);
-      await fence.raise(primaries);
-      await verifier.compareRest();
-      await copyLibraries();
+      const stoppedAtMs = yield* now();
+      timer = (yield* scheduler()).time.after(stopMsMax, giveUp);
+      yield* fence.raise(primaries);
+      yield* verifier.compareRest();
+      yield* copyLibraries();
       verifier.check();
       const offsets = this.#followers.map(({ appliedOffset }) => appliedOffset);
-      await target.replicate(shards, mark, FENCED_REPLICAS_MS_MAX);
-      await fence.check(primaries);
+      yield* target.replicate(shards, mark, FENCED_REPLICAS_MS_MAX);
+      yield* fence.check(primaries);
       verifier.check();
-      clearTimeout(timer);
+      timer.cancel();
       return { shards, offsets, stoppedAtMs };
     } catch (error) {
-      clearTimeout(timer);
-      if (!keepsFence) await liftFence(this.#job, source);
+      timer?.cancel();
+      if (!keepsFence) yield* liftFence(this.#job, source);
       if (isPassing(error) && ++this.#liftedFences === FENCES_MAX) {
         const problem = `${FENCES_MAX} cut-overs were given up, the last because of this: ${error.message}`;
         throw new ImportError('TIMED_OUT', problem);
@@ -326,8 +334,8 @@ class LiveImport {
   }
 
   /** A primary that was replaced without knowing it would look fenced, while its successor takes writes. A later successor is fenced already. */
-  async #requireSamePrimaries(fenced: readonly SourcePrimary[]): Promise<void> {
-    const now = await this.#source.primariesOf(this.#record.parts);
+  *#requireSamePrimaries(fenced: readonly SourcePrimary[]): Task<void> {
+    const now = yield* this.#source.primariesOf(this.#record.parts);
     const followed = this.#followers.map(({ history }) => history);
     const isSame = ({ info }: SourcePrimary, i: number) =>
       info.get('run_id') === fenced[i].info.get('run_id') &&

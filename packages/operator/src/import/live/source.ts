@@ -3,9 +3,12 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Info } from '@slotmesh/resp/internal';
 import type { ImportPart } from '@slotmesh/slot-migration/internal';
-import { Disruption, ImportError } from './errors.ts';
-import { type Access, Channel, ClusterSurvey, nameOf, type Server, serverOf } from './servers.ts';
-import { ownersOfAll } from './target.ts';
+import type { Server } from '../connection.ts';
+import { Disruption, ImportError } from '../errors.ts';
+import type { ImportAccess } from '../ports.ts';
+import { Channel, ClusterSurvey, nameOf, serverOf } from '../servers.ts';
+import { ownersOfAll } from '../target.ts';
+import type { Task } from '../tasks.ts';
 
 export interface SourcePrimary extends Server {
   readonly slots: SlotSet;
@@ -15,14 +18,14 @@ export interface SourcePrimary extends Server {
 }
 
 export class Source {
-  readonly access: Access;
+  readonly access: ImportAccess;
   readonly name: string;
   /** For the main line of the import. */
   readonly channel: Channel;
   readonly #survey: ClusterSurvey;
   #isCluster = false;
 
-  constructor(access: Access) {
+  constructor(access: ImportAccess) {
     this.access = access;
     this.name = nameOf(access);
     this.channel = new Channel(access);
@@ -30,13 +33,13 @@ export class Source {
   }
 
   /** In the order of their slots. @throws Disruption, ImportError */
-  async primaries(channel: Channel = this.channel): Promise<SourcePrimary[]> {
+  *primaries(channel: Channel = this.channel): Task<SourcePrimary[]> {
     if (!this.#isCluster) {
-      const info = await channel.info(this.access);
-      if (info.get('cluster_enabled') !== '1') return [await this.#standalone(channel, info)];
+      const info = yield* channel.info(this.access);
+      if (info.get('cluster_enabled') !== '1') return [yield* this.#standalone(channel, info)];
       this.#isCluster = true;
     }
-    const nodes = await this.#survey.nodes();
+    const nodes = yield* this.#survey.nodes();
     return ownersOfAll(nodes, 'the source').map((node) => {
       const { info, view } = node.report!;
       const replicas = nodes.filter(({ primary }) => primary === node.id).map(serverOf);
@@ -46,18 +49,18 @@ export class Source {
   }
 
   /** The primary of each part. @throws ImportError if the layout has changed: a moving slot is a write in one stream, and a deletion in another */
-  async primariesOf(parts: readonly ImportPart[], channel?: Channel): Promise<SourcePrimary[]> {
-    const primaries = await this.primaries(channel);
+  *primariesOf(parts: readonly ImportPart[], channel?: Channel): Task<SourcePrimary[]> {
+    const primaries = yield* this.primaries(channel);
     if (hasLayout(primaries, parts)) return primaries;
     throw new ImportError('IMPORT_FAILED', 'slots have moved between shards of the source');
   }
 
   /** A server that has become a replica, as after FAILOVER, names its primary. */
-  async #standalone(channel: Channel, first: Info): Promise<SourcePrimary> {
+  *#standalone(channel: Channel, first: Info): Task<SourcePrimary> {
     const port = Number(first.get('master_port'));
     const isReplica = first.get('role') === 'slave';
     const address = isReplica ? { host: `${first.get('master_host')}`, port } : this.access.address;
-    const info = isReplica ? await channel.info({ address }) : first;
+    const info = isReplica ? yield* channel.info({ address }) : first;
     if (info.get('role') !== 'master') {
       throw new Disruption(`${nameOf({ address })} is not a primary`);
     }

@@ -4,10 +4,10 @@
 // name meanwhile. Named keys are compared again, in rounds that get shorter. The last round follows the fence, so writes stop only for it.
 // A difference is real if the stream has not named the key, although the cluster has caught up since.
 
-import type { Reply } from '@slotmesh/resp';
+import { latin1, type Reply } from '@slotmesh/resp';
+import { latin1Bytes, textOf } from '@slotmesh/resp/internal';
 import { databasesOf } from '@slotmesh/slot-migration/internal';
-import { all, Disruption, ImportError } from './errors.ts';
-import type { Follower } from './follower.ts';
+import { all, Disruption, ImportError } from '../errors.ts';
 import {
   askOwners,
   callIn,
@@ -16,7 +16,9 @@ import {
   differenceOf,
   readKeys,
   type Side,
-} from './key-states.ts';
+} from '../key-states.ts';
+import { now, type StopSignal, type Task } from '../tasks.ts';
+import type { Follower } from './follower.ts';
 
 const KEYS_PER_BATCH = 500;
 /** A scan pauses for a round when this many keys wait, so that they take little memory. */
@@ -33,7 +35,7 @@ export interface VerifierParts {
   readonly source: Side;
   readonly target: Side;
   readonly followers: readonly Follower[];
-  readonly signal: AbortSignal;
+  readonly signal: StopSignal;
   compared(keys: number): void;
 }
 
@@ -58,28 +60,34 @@ export class Verifier {
   }
 
   /** Compares all keys, and then the changed ones until few are left. @throws ImportError `DATA_DIFFER`, Disruption */
-  async compareAll(): Promise<void> {
+  *compareAll(): Task<void> {
     const { source, target, followers } = this.#parts;
     for (const follower of followers) follower.listener = (keys) => this.#take(keys);
-    await this.#catchUp();
-    await this.#scan(source, async (database, keys) => {
-      await this.#compare(database, keys);
-      this.#parts.compared(keys.length);
-    });
-    await this.#scan(target, async (database, keys) => {
-      const replies = await askOwners(source, database, keys, ['EXISTS']);
-      const absent = keys.filter((_, i) => replies[i][0] === 0);
-      await this.#compare(database, absent);
-    });
+    yield* this.#catchUp();
+    yield* this.#scan(source, (database, keys) => this.#compareFound(database, keys));
+    yield* this.#scan(target, (database, keys) => this.#compareAbsent(database, keys));
+  }
+
+  *#compareFound(database: number, keys: Uint8Array[]): Task<void> {
+    yield* this.#compare(database, keys);
+    this.#parts.compared(keys.length);
+  }
+
+  *#compareAbsent(database: number, keys: Uint8Array[]): Task<void> {
+    const replies = yield* askOwners(this.#parts.source, database, keys, ['EXISTS']);
+    yield* this.#compare(
+      database,
+      keys.filter((_, i) => replies[i][0] === 0),
+    );
   }
 
   /** Compares the changed keys until a round takes at most this long. */
-  async converge(roundMsMax: number): Promise<void> {
+  *converge(roundMsMax: number): Task<void> {
     let tookMs = Number.POSITIVE_INFINITY;
     for (let rounds = 0; rounds < ROUNDS_MAX; rounds++) {
-      const [startMs, formerMs] = [performance.now(), tookMs];
-      await this.#round(true);
-      tookMs = performance.now() - startMs;
+      const [startMs, formerMs] = [yield* now(), tookMs];
+      yield* this.#round(true);
+      tookMs = (yield* now()) - startMs;
       const isShortest = tookMs <= SHORT_ROUND_MS || tookMs > SHRINKING_SHARE * formerMs;
       if (isShortest && tookMs <= roundMsMax) return;
     }
@@ -90,14 +98,14 @@ export class Verifier {
   }
 
   /** After the fence. Later commands of the stream only delete what has expired or was evicted. */
-  async compareRest(): Promise<void> {
-    await this.#round(true);
-    while (this.#suspects.size > 0) await this.#round(false);
+  *compareRest(): Task<void> {
+    yield* this.#round(true);
+    while (this.#suspects.size > 0) yield* this.#round(false);
   }
 
   /** @throws Disruption if the comparisons do not count any more */
   check(): void {
-    this.#parts.signal.throwIfAborted();
+    this.#parts.signal.check();
     if (this.#voidReason !== null) throw new Disruption(this.#voidReason);
   }
 
@@ -114,33 +122,30 @@ export class Verifier {
     }
   }
 
-  async #catchUp(): Promise<void> {
+  *#catchUp(): Task<void> {
     const { followers, source } = this.#parts;
-    await all(followers.map((follower) => follower.catchUp(source.channel)));
+    yield* all(followers.map((follower) => follower.catchUp(source.channel)));
     this.check();
   }
 
-  async #scan(
-    side: Side,
-    visit: (database: number, keys: Uint8Array[]) => Promise<void>,
-  ): Promise<void> {
+  *#scan(side: Side, visit: (database: number, keys: Uint8Array[]) => Task<void>): Task<void> {
     for (const owner of side.owners) {
-      for (const database of databasesOf(await side.channel.info(owner, 'keyspace')).keys()) {
-        let cursor: Uint8Array = Buffer.from('0');
+      for (const database of databasesOf(yield* side.channel.info(owner, 'keyspace')).keys()) {
+        let cursor: Uint8Array = latin1Bytes('0');
         do {
           const scan = ['SCAN', cursor, 'COUNT', String(KEYS_PER_BATCH)];
-          const [reply] = await callIn(side, owner, database, [scan]);
+          const [reply] = yield* callIn(side, owner, database, [scan]);
           const [next, keys] = reply as [Uint8Array, Uint8Array[]];
           cursor = next;
-          await visit(database, keys);
-          if (this.#named.size + this.#suspects.size > WAITING_KEYS_HIGH) await this.#round(true);
-        } while (Buffer.from(cursor).toString() !== '0');
+          yield* visit(database, keys);
+          if (this.#named.size + this.#suspects.size > WAITING_KEYS_HIGH) yield* this.#round(true);
+        } while (textOf(cursor) !== '0');
       }
     }
   }
 
-  async #round(takesNamed: boolean): Promise<void> {
-    await this.#catchUp();
+  *#round(takesNamed: boolean): Task<void> {
+    yield* this.#catchUp();
     const ids = new Set([...this.#suspects.keys(), ...(takesNamed ? this.#named : [])]);
     this.#named = new Set();
     this.#suspects = new Map();
@@ -148,29 +153,31 @@ export class Verifier {
     for (const id of ids) {
       const database = Number.parseInt(id, 10);
       if (!byDatabase.has(database)) byDatabase.set(database, []);
-      byDatabase.get(database)!.push(Buffer.from(id.slice(id.indexOf(':') + 1), 'latin1'));
+      byDatabase.get(database)!.push(latin1Bytes(id.slice(id.indexOf(':') + 1)));
     }
-    for (const [database, keys] of byDatabase) await this.#compare(database, keys);
-    await this.#catchUp();
+    for (const [database, keys] of byDatabase) yield* this.#compare(database, keys);
+    yield* this.#catchUp();
     const real = [...this.#suspects].filter(([id]) => !this.#named.has(id));
     if (real.length > 0) throw dataDiffer(real.map(([, difference]) => difference));
   }
 
-  async #compare(database: number, keys: readonly Uint8Array[]): Promise<void> {
+  *#compare(database: number, keys: readonly Uint8Array[]): Task<void> {
     this.check();
     for (let at = 0; at < keys.length; this.check()) {
       const batch = keys.slice(at, at + this.#batchKeys);
       at += batch.length;
-      const bytes = await this.#compareBatch(database, batch);
+      const bytes = yield* this.#compareBatch(database, batch);
       const fitting = Math.ceil((batch.length * BATCH_BYTES) / (bytes + 1));
       this.#batchKeys = Math.min(fitting, 2 * this.#batchKeys, 2 * KEYS_PER_BATCH);
     }
   }
 
   /** Returns the size of the values. */
-  async #compareBatch(database: number, keys: readonly Uint8Array[]): Promise<number> {
+  *#compareBatch(database: number, keys: readonly Uint8Array[]): Task<number> {
     const { source, target } = this.#parts;
-    const [wanted, found] = await all([source, target].map((one) => readKeys(one, database, keys)));
+    const [wanted, found] = yield* all(
+      [source, target].map((one) => readKeys(one, database, keys)),
+    );
     for (const [i, key] of keys.entries()) {
       const problem = differenceOf(wanted[i], found[i]);
       if (problem === null) continue;
@@ -181,5 +188,5 @@ export class Verifier {
 }
 
 function idOf(database: number, key: Uint8Array): string {
-  return `${database}:${Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')}`;
+  return `${database}:${latin1(key)}`;
 }

@@ -3,8 +3,10 @@
 // The new value of `min-replicas-to-write` contains the former one, so any later run can lift the fence.
 
 import { fieldsOf, textOf } from '@slotmesh/resp/internal';
-import { all, Disruption } from './errors.ts';
-import { type Channel, nameOf, type Server } from './servers.ts';
+import type { Server } from '../connection.ts';
+import { all, Disruption } from '../errors.ts';
+import { type Channel, nameOf } from '../servers.ts';
+import type { Task } from '../tasks.ts';
 import type { SourcePrimary } from './source.ts';
 
 const REPLICAS = 'min-replicas-to-write';
@@ -53,47 +55,50 @@ export class Fence {
   }
 
   /** This comes first, because one of them may be promoted. It stops no write yet. */
-  raiseAtReplicas(primaries: readonly SourcePrimary[]): Promise<void> {
+  raiseAtReplicas(primaries: readonly SourcePrimary[]): Task<void> {
     return this.#changeReplicas(primaries, raise, 'would take writes after a promotion');
   }
 
-  async raise(primaries: readonly SourcePrimary[]): Promise<void> {
-    await all(primaries.map((primary) => this.#change(primary, raise)));
+  *raise(primaries: readonly SourcePrimary[]): Task<void> {
+    yield* all(primaries.map((primary) => this.#change(primary, raise)));
   }
 
-  async lift(primaries: readonly SourcePrimary[]): Promise<void> {
-    await all(primaries.map((primary) => this.#change(primary, lower)));
-    await this.#changeReplicas(primaries, lower, `may still have a high ${REPLICAS}`);
+  *lift(primaries: readonly SourcePrimary[]): Task<void> {
+    yield* all(primaries.map((primary) => this.#change(primary, lower)));
+    yield* this.#changeReplicas(primaries, lower, `may still have a high ${REPLICAS}`);
   }
 
   /** @throws Disruption if a primary takes writes, as after its restart */
-  async check(primaries: readonly SourcePrimary[]): Promise<void> {
-    const check = async (primary: Server): Promise<void> => {
-      const [reply] = await this.#channel.call(primary, [READ_FENCE]);
+  *check(primaries: readonly SourcePrimary[]): Task<void> {
+    const channel = this.#channel;
+    const check = function* (primary: Server): Task<void> {
+      const [reply] = yield* channel.call(primary, [READ_FENCE]);
       if (!showsFence(reply)) throw new Disruption(`${nameOf(primary)} takes writes again`);
     };
-    await all(primaries.map(check));
+    yield* all(primaries.map(check));
   }
 
-  async #changeReplicas(
-    primaries: readonly SourcePrimary[],
-    change: Change,
-    harm: string,
-  ): Promise<void> {
+  *#changeReplicas(primaries: readonly SourcePrimary[], change: Change, harm: string): Task<void> {
     const replicas = new Map(primaries.flatMap((one) => one.replicas).map((r) => [nameOf(r), r]));
-    const attempt = async (replica: Server): Promise<void> => {
-      const [reply] = await this.#channel.exchange(replica, [READ_FENCE], REPLICA_MS_MAX);
-      if (!Array.isArray(reply)) throw new Disruption('it does not answer CONFIG GET');
-      await this.#change(replica, change);
-    };
-    const warn = (name: string, { message }: Error) =>
-      this.#note(`Warning: the source's replica ${name} ${harm}: ${message}.`);
-    await all([...replicas].map(([name, one]) => attempt(one).catch((error) => warn(name, error))));
+    yield* all([...replicas.values()].map((one) => this.#changeReplica(one, change, harm)));
   }
 
-  async #change(server: Server, change: Change): Promise<void> {
-    const [reply] = await this.#channel.call(server, [READ_FENCE]);
+  *#changeReplica(replica: Server, change: Change, harm: string): Task<void> {
+    try {
+      const [reply] = yield* this.#channel.exchange(replica, [READ_FENCE], REPLICA_MS_MAX);
+      if (!Array.isArray(reply)) throw new Disruption('it does not answer CONFIG GET');
+      yield* this.#change(replica, change);
+    } catch (error) {
+      this.#note(
+        `Warning: the source's replica ${nameOf(replica)} ${harm}: ${(error as Error).message}.`,
+      );
+    }
+  }
+
+  *#change(server: Server, change: Change): Task<void> {
+    const [reply] = yield* this.#channel.call(server, [READ_FENCE]);
     const words = change(...valuesOf(reply));
-    if (words !== null) await this.#channel.call(server, [['CONFIG', 'SET', ...words.map(String)]]);
+    if (words !== null)
+      yield* this.#channel.call(server, [['CONFIG', 'SET', ...words.map(String)]]);
   }
 }

@@ -1,43 +1,50 @@
 // `slotmesh import`: decides from the shards' records what is left to do. docs/internals/import.md has the design.
 
 import { keyCountOf } from '@slotmesh/slot-migration';
-import type { ToolOutput } from '../output.ts';
 import { Disruption, ImportError, refuse, retry } from './errors.ts';
-import { planFileImport, RdbFile } from './file-import.ts';
+import { planFileImport, RdbFile } from './file/file-import.ts';
 import { finish, type ImportPlan, type Job, REPLICAS_MS_MAX } from './job.ts';
-import { liftFence, planLiveImport } from './live-import.ts';
-import type { ImportCommand } from './options.ts';
+import { liftFence, planLiveImport } from './live/live-import.ts';
+import { Source } from './live/source.ts';
+import type { ImportCommand, ImportFile, ImportHost } from './ports.ts';
 import { requireImporters } from './preflight.ts';
-import type { Access } from './servers.ts';
-import { Source } from './source.ts';
 import { importCommand, type Shard, Target } from './target.ts';
+import { Scheduler, type StopSignal, type Task } from './tasks.ts';
 
 /** The same failure is not noted again within this time. */
 const REPEAT_MS = 5000;
 
+/** One run of the tool. */
 export class Import {
+  readonly #scheduler: Scheduler;
   readonly #command: ImportCommand;
   readonly #job: Job;
   readonly #source: Source | null;
 
-  constructor(command: ImportCommand, access: Access, output: ToolOutput) {
+  constructor(command: ImportCommand, { time, cluster, output, uniqueId }: ImportHost) {
     const notedAtMs = new Map<string, number>();
     const disrupted = (reason: string): void => {
-      const nowMs = performance.now();
+      const nowMs = time.monotonicMs();
       for (const [text, atMs] of notedAtMs) if (nowMs - atMs > REPEAT_MS) notedAtMs.delete(text);
       if (notedAtMs.has(reason)) return;
       notedAtMs.set(reason, nowMs);
       output.note(`Trying again: ${reason}`);
     };
     this.#command = command;
-    this.#job = { target: new Target(access), output, disrupted };
-    this.#source = typeof command.from === 'object' ? new Source(command.from) : null;
+    this.#job = { target: new Target(cluster), output, uniqueId, disrupted };
+    this.#source = command.from && 'address' in command.from ? new Source(command.from) : null;
+    this.#scheduler = new Scheduler(time);
+  }
+
+  /** Runs `plan()`, or the `start` of a plan. */
+  run<T>(task: Task<T>, done: (result: T) => void, failed: (error: unknown) => void): void {
+    this.#scheduler.run(task, done, failed);
   }
 
   /** Changes nothing. @throws ImportError, MigrationError */
-  async plan(): Promise<ImportPlan> {
+  *plan(): Task<ImportPlan> {
     try {
-      return await this.#plan();
+      return yield* this.#plan();
     } catch (error) {
       throw error instanceof Disruption ? new ImportError('REFUSED', error.message) : error;
     }
@@ -48,10 +55,10 @@ export class Import {
     this.#source?.close();
   }
 
-  async #plan(): Promise<ImportPlan> {
+  *#plan(): Task<ImportPlan> {
     const job = this.#job;
     const { from, aborts } = this.#command;
-    const shards = await job.target.shards();
+    const shards = yield* job.target.shards();
     requireImporters(shards);
     const unfinished = shards.flatMap(({ record, isImporting }) => (isImporting ? record?.id : []));
     const done = shards.flatMap(({ record }) => (record?.state === 'done' ? record : []));
@@ -59,20 +66,20 @@ export class Import {
     if (decided !== undefined) {
       if (aborts) refuse('a shard serves clients already. Finish the import without --abort');
       const offsets = decided.parts.map(({ position }) => position?.offset ?? 0);
-      const start = async () => {
-        await finish(job, decided.id, offsets, null);
+      const start = function* () {
+        yield* finish(job, decided.id, offsets, null);
         return { text: 'All shards serve clients' };
       };
       return { lines: [`1. Finish the interrupted cut-over from ${decided.source}.`], start };
     }
     if (aborts) return this.#planAbort(shards);
-    const source = this.#source ?? new RdbFile(from as string);
+    const source = this.#source ?? new RdbFile(from as ImportFile);
     const hasKeys = shards.some(({ info }) => keyCountOf(info) > 0);
     if (unfinished.length === 0 && hasKeys && done.some((one) => one.source === source.name)) {
       const line = `Nothing to do: an import from ${source.name} has finished. Later writes of the source are not copied.`;
       return { lines: [line], start: null };
     }
-    return source instanceof Source
+    return yield* source instanceof Source
       ? planLiveImport(job, shards, source, this.#command)
       : planFileImport(job, shards, source);
   }
@@ -91,11 +98,11 @@ export class Import {
     ];
     if (source !== null) lines.push('Before that, lift the fence from the source.');
     else if (isFenced) lines.push('Warning: the source may be fenced. Give --from to lift that.');
-    const start = async (signal: AbortSignal) => {
-      if (source !== null) await liftFence(job, source);
-      await retry(signal, disrupted, async () =>
-        target.replicate(await target.shards(), importCommand('ABORT'), REPLICAS_MS_MAX),
-      );
+    const start = function* (signal: StopSignal) {
+      if (source !== null) yield* liftFence(job, source);
+      yield* retry(signal, disrupted, function* () {
+        yield* target.replicate(yield* target.shards(), importCommand('ABORT'), REPLICAS_MS_MAX);
+      });
       return { text: 'The import is aborted' };
     };
     return { lines, start };

@@ -1,9 +1,13 @@
 // Reads keys with their values and expiry times on either side, and says how two of them differ.
 
 import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
-import { ValueDigest } from '@slotmesh/operator/internal';
+import { textOf } from '@slotmesh/resp/internal';
+import type { Command } from '@slotmesh/slot-migration/internal';
+import type { Server } from './connection.ts';
 import { all, ImportError } from './errors.ts';
-import type { Channel, Command, Server } from './servers.ts';
+import type { Channel } from './servers.ts';
+import type { Task } from './tasks.ts';
+import { ValueDigest } from './value-digest.ts';
 
 export type Owner = Server & { readonly slots: SlotSet };
 
@@ -34,27 +38,27 @@ const KEY_BYTES_SHOWN = 80;
 const digests = new ValueDigest();
 
 /** The replies to commands in a database. */
-export async function callIn(
+export function* callIn(
   { channel, greeting }: Side,
   server: Server,
   database: number,
   commands: readonly Command[],
 ): ReturnType<Channel['call']> {
-  return (await channel.call(server, [greeting, ['SELECT', `${database}`], ...commands], 1)).slice(
+  return (yield* channel.call(server, [greeting, ['SELECT', `${database}`], ...commands], 1)).slice(
     2,
   );
 }
 
 /** Sends each of `names` for each key to its owner. Returns the replies by key. */
-export async function askOwners(
+export function* askOwners(
   side: Side,
   database: number,
   keys: readonly Uint8Array[],
   names: readonly string[],
-): Promise<unknown[][]> {
+): Task<unknown[][]> {
   const results = new Array<unknown[]>(keys.length);
   const slots = keys.map((key) => keySlot(key));
-  const ask = async (owner: Owner): Promise<void> => {
+  const ask = function* (owner: Owner): Task<void> {
     const own: number[] = [];
     const commands: Command[] = [];
     for (const [i, slot] of slots.entries()) {
@@ -63,21 +67,21 @@ export async function askOwners(
       for (const name of names) commands.push([name, keys[i]]);
     }
     if (own.length === 0) return;
-    const replies = await callIn(side, owner, database, commands);
+    const replies = yield* callIn(side, owner, database, commands);
     for (const [k, i] of own.entries()) {
       results[i] = replies.slice(k * names.length, (k + 1) * names.length);
     }
   };
-  await all(side.owners.map(ask));
+  yield* all(side.owners.map(ask));
   return results;
 }
 
-export async function readKeys(
+export function* readKeys(
   side: Side,
   database: number,
   keys: readonly Uint8Array[],
-): Promise<KeyState[]> {
-  const replies = await askOwners(side, database, keys, ['DUMP', 'PEXPIRETIME']);
+): Task<KeyState[]> {
+  const replies = yield* askOwners(side, database, keys, ['DUMP', 'PEXPIRETIME']);
   return replies.map(([payload, expiry]) => ({
     payload: payload as Uint8Array | null,
     expiry: String(expiry),
@@ -99,8 +103,14 @@ export function differenceOf(source: KeyState, target: KeyState): string | null 
   if (found === null) return 'is missing';
   if (source.expiry !== target.expiry) return 'has another expiry time';
   const [left, right] = [wanted, found].map((bytes) => bytes.subarray(0, -FOOTER_BYTES));
-  const isEqual = Buffer.compare(left, right) === 0 || digestOf(wanted) === digestOf(found);
+  const isEqual = isSame(left, right) || digestOf(wanted) === digestOf(found);
   return isEqual ? null : 'has another value';
+}
+
+export function isSame(left: Uint8Array, right: Uint8Array): boolean {
+  if (left.length !== right.length) return false;
+  for (let i = 0; i < left.length; i++) if (left[i] !== right[i]) return false;
+  return true;
 }
 
 export interface Difference {
@@ -111,7 +121,7 @@ export interface Difference {
 
 export function dataDiffer(differences: readonly Difference[]): ImportError {
   const shown = differences.slice(0, DIFFERENCES_SHOWN).map(({ database, key, problem }) => {
-    const name = JSON.stringify(Buffer.from(key.subarray(0, KEY_BYTES_SHOWN)).toString());
+    const name = JSON.stringify(textOf(key.subarray(0, KEY_BYTES_SHOWN)));
     return `${name} in database ${database} ${problem}`;
   });
   const more = differences.length - shown.length;

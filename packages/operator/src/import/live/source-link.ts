@@ -1,17 +1,21 @@
 // The connection on which the tool is a replica of one primary of the source. It reads ahead, so the source need not keep the bytes.
 
-import { ServerConnection } from '@slotmesh/connect';
-import { extensionsOf, SyncAnswer } from '@slotmesh/operator/internal';
-import { loginCommands, ReplyError } from '@slotmesh/resp';
-import { concatBytes, type Info, infoOf } from '@slotmesh/resp/internal';
-import type { ImportPosition } from '@slotmesh/slot-migration/internal';
-import { checkPeer } from '../connections.ts';
+import { ReplyError } from '@slotmesh/resp';
+import { concatBytes, type Info, infoOf, textOf } from '@slotmesh/resp/internal';
+import { NoReply } from '@slotmesh/slot-migration';
+import type { Command, ImportPosition } from '@slotmesh/slot-migration/internal';
+import { extensionsOf } from '../../admin/extensions.ts';
+import { SyncAnswer } from '../../backup/sync-answer.ts';
+import { Connection, type Server } from '../connection.ts';
+import { Disruption, errorOf, ImportError, refuse } from '../errors.ts';
+import type { ImportAccess } from '../ports.ts';
+import { nameOf } from '../servers.ts';
+import { Condition, scheduler, type Task, type Timer } from '../tasks.ts';
 import { ByteLog } from './byte-log.ts';
-import { Disruption, errorOf, ImportError, refuse } from './errors.ts';
-import { type Access, nameOf, type Server } from './servers.ts';
 
 /** A primary sends a line feed or a PING far more often. */
 const SILENCE_MS_MAX = 60_000;
+const GREETING_MS_MAX = 10_000;
 /** The stream behind a diskless snapshot begins with the first acknowledgement that the source takes. */
 const ACK_INTERVAL_MS = 200;
 /** Reading pauses when a log has this many bytes. */
@@ -35,113 +39,112 @@ export class SourceLink {
   stream: ByteLog = new ByteLog(0);
   /** Why no more bytes arrive. */
   failure: Error | null = null;
-  readonly #connection: ServerConnection;
+  readonly #connection: Connection;
   readonly #changed: () => void;
-  #timer: NodeJS.Timeout | undefined;
-  #resume: (() => void) | null = null;
+  readonly #room = new Condition();
+  #timer: Timer | undefined;
 
-  private constructor(server: Server, connection: ServerConnection, changed: () => void) {
+  /** `changed` is called when bytes have arrived, or the link has failed. */
+  constructor(access: ImportAccess, server: Server, changed: () => void) {
     this.server = server;
-    this.#connection = connection;
+    this.#connection = new Connection(access);
     this.#changed = changed;
   }
 
-  /** `changed` is called when bytes have arrived, or the link has failed. */
-  static async open(access: Access, server: Server, changed: () => void): Promise<SourceLink> {
-    const login = loginCommands(access.credentials ?? {});
-    const connection = await ServerConnection.open(server.address, login, 10_000, access.tls);
-    return new SourceLink(server, connection, changed);
-  }
-
   /** Asks for the stream behind the earliest of the shards' positions, or for a snapshot. @throws Disruption, ImportError */
-  async synchronize(positions: readonly (ImportPosition | null)[]): Promise<void> {
+  *synchronize(positions: readonly (ImportPosition | null)[]): Task<void> {
     const connection = this.#connection;
     const name = nameOf(this.server);
-    const other = await checkPeer(connection, [this.server], SILENCE_MS_MAX);
-    const reply =
-      other ?? (await connection.call(['INFO', 'replication', 'modules'], SILENCE_MS_MAX));
+    const ask = (...commands: Command[]) =>
+      connection.exchange(this.server, commands, GREETING_MS_MAX);
+    const [reply] = yield* ask(['INFO', 'replication', 'modules']);
     const error = errorOf(reply, name, 'INFO');
     if (error !== null) throw error;
     const info = infoOf(reply);
     requireHistory(name, info, positions);
     // A slotmesh would refuse its clients' writes of an extension that a replica has not announced.
     const extensions = extensionsOf(reply).map((one) => ['REPLCONF', 'capa', `extension:${one}`]);
-    for (const command of [...GREETING, ...extensions])
-      await connection.call(command, SILENCE_MS_MAX);
+    yield* ask(...GREETING, ...extensions);
     const known = positions.flatMap((one) => (one !== null && isInHistory(info, one) ? [one] : []));
     const from = known.length === positions.length ? Math.min(...known.map((p) => p.offset)) : -1;
     const history = String(info.get('master_replid'));
     connection.send([from < 0 ? ['PSYNC', '?', '-1'] : ['PSYNC', history, String(from + 1)]]);
-    const { line, rest } = await this.#readLine();
+    const { line, rest } = yield* this.#readLine();
     const [word, id = history, offset] = line.split(' ');
     if (word === '+FULLRESYNC' && /^\d+$/.test(offset)) this.snapshot = new ByteLog(0);
     else if (word !== '+CONTINUE' || id !== history) throw refusalOf(name, line);
     this.history = id;
     this.stream = new ByteLog(this.snapshot === null ? from : Number(offset));
-    this.#read(rest).catch((failure: Error) => {
-      this.failure = failure;
+    const failed = (failure: unknown): void => {
+      this.failure = failure as Error;
       this.close();
       this.#changed();
-    });
+    };
+    (yield* scheduler()).run(this.#read(rest), () => undefined, failed);
   }
 
   /** A log has been trimmed. */
   trimmed(): void {
-    this.#resume?.();
+    this.#room.notify();
   }
 
   close(): void {
     this.failure ??= new Disruption(`the link to ${nameOf(this.server)} is closed`);
-    clearInterval(this.#timer);
+    this.#timer?.cancel();
     this.#connection.close();
-    this.#resume?.();
+    this.#room.notify();
   }
 
   /** Line feeds come first while the source waits to begin its snapshot. */
-  async #readLine(): Promise<{ line: string; rest: Uint8Array }> {
+  *#readLine(): Task<{ line: string; rest: Uint8Array }> {
     let bytes: Uint8Array = new Uint8Array(0);
     for (;;) {
-      bytes = concatBytes([bytes, await this.#connection.receiveBytes(SILENCE_MS_MAX)]);
+      bytes = concatBytes([bytes, yield* this.#nextBytes()]);
       while (bytes[0] === LINE_FEED) bytes = bytes.subarray(1);
       const end =
         bytes.length > LINE_BYTES_MAX && !bytes.includes(LINE_FEED) ? 80 : bytes.indexOf(LINE_FEED);
       if (end < 0) continue;
-      const line = Buffer.from(bytes.subarray(0, end)).toString().trimEnd();
+      const line = textOf(bytes.subarray(0, end)).trimEnd();
       return { line, rest: bytes.subarray(end + 1) };
     }
   }
 
-  async #read(first: Uint8Array): Promise<void> {
+  *#read(first: Uint8Array): Task<void> {
     const { snapshot } = this;
+    const { time } = yield* scheduler();
     let bytes = first;
     if (snapshot !== null) {
       const answer = new SyncAnswer((piece) => snapshot.append(piece));
-      while (!answer.push(bytes)) bytes = await this.#receive(snapshot);
+      while (!answer.push(bytes)) bytes = yield* this.#receive(snapshot);
       if (answer.refusal !== null) throw refusalOf(nameOf(this.server), answer.refusal);
       this.isSnapshotComplete = true;
       bytes = answer.rest;
     }
     if (this.failure !== null) return;
     // Offset 0, so that neither WAIT nor FAILOVER at the source takes the tool for a copy of the data.
-    const acknowledge = () => this.#connection.send([['REPLCONF', 'ACK', '0']]);
+    const acknowledge = (): void => {
+      this.#connection.send([['REPLCONF', 'ACK', '0']]);
+      this.#timer = time.after(ACK_INTERVAL_MS, acknowledge);
+    };
     acknowledge();
-    this.#timer = setInterval(acknowledge, ACK_INTERVAL_MS);
     for (;;) {
       this.stream.append(bytes);
-      bytes = await this.#receive(this.stream);
+      bytes = yield* this.#receive(this.stream);
     }
   }
 
-  async #receive(log: ByteLog): Promise<Uint8Array> {
+  *#receive(log: ByteLog): Task<Uint8Array> {
     this.#changed();
     while (log.end - log.start >= LOG_BYTES_MAX && this.failure === null) {
-      await new Promise<void>((resolve) => {
-        this.#resume = resolve;
-      });
+      yield* this.#room.wait();
     }
-    return this.#connection.receiveBytes(SILENCE_MS_MAX).catch(({ message }: Error) => {
-      throw new Disruption(`the link to ${nameOf(this.server)} has broken: ${message}`);
-    });
+    return yield* this.#nextBytes();
+  }
+
+  *#nextBytes(): Task<Uint8Array> {
+    const bytes = yield* this.#connection.receiveBytes(SILENCE_MS_MAX);
+    if (!(bytes instanceof NoReply)) return bytes;
+    throw new Disruption(`the link to ${nameOf(this.server)} has broken: ${bytes.reason}`);
   }
 }
 

@@ -1,0 +1,135 @@
+// Checks a running source before anything is copied, and names what stays behind.
+
+import { ReplyError } from '@slotmesh/resp';
+import { fieldsOf, type Info, listOf, textOf } from '@slotmesh/resp/internal';
+import { databasesOf, type Libraries } from '@slotmesh/slot-migration/internal';
+import { extensionsOf } from '../../admin/extensions.ts';
+import type { Server } from '../connection.ts';
+import { refuse } from '../errors.ts';
+import { type Load, listed } from '../preflight.ts';
+import { type Channel, nameOf } from '../servers.ts';
+import type { Shard, Target } from '../target.ts';
+import type { Task } from '../tasks.ts';
+import { READ_FENCE } from './fence.ts';
+import type { Source, SourcePrimary } from './source.ts';
+
+const SETTINGS = ['maxmemory-policy', 'notify-keyspace-events', 'appendonly'];
+
+export function loadOf(primaries: readonly SourcePrimary[], libraries: Libraries): Load {
+  const databases = primaries.flatMap(({ info }) => [...databasesOf(info).keys()]);
+  const bytesOf = (info: Info) => Number(info.get('used_memory_dataset') ?? 0);
+  const parts = primaries.map(({ slots, info }) => ({ slots, bytes: bytesOf(info) }));
+  return { databaseMax: Math.max(0, ...databases), parts, libraries };
+}
+
+/** @throws ImportError */
+export function* requireSource(
+  { channel }: Source,
+  primaries: readonly SourcePrimary[],
+  shards: readonly Shard[],
+  cutsOver: boolean,
+): Task<void> {
+  for (const primary of primaries) {
+    const name = nameOf(primary);
+    const version = primary.info.get('redis_version') ?? 'unknown';
+    if (!(Number.parseInt(version, 10) >= 7)) {
+      refuse(`${name} has version ${version}, and a live import needs 7.0. Import its RDB file`);
+    }
+    if (shards.some(({ info }) => info.get('run_id') === primary.info.get('run_id'))) {
+      refuse(`${name} is a node of the cluster that would import`);
+    }
+    // Its min-replicas-to-write stops the reads of the last comparison too.
+    if (cutsOver && (primary.info.get('durable_mode') ?? 'off') !== 'off') {
+      refuse(`${name} has durable writes, so it cannot be fenced. Turn them off first`);
+    }
+    if (primary.hasOpenSlots) refuse(`slots of ${name} are moving. Let that finish first`);
+    const needed = [
+      ['PSYNC', '?', '-1'],
+      ['REPLCONF', 'ACK', '0'],
+      ...(cutsOver ? FOR_CUT_OVER : []),
+    ];
+    const lacking = yield* forbidden(channel, primary, needed);
+    if (lacking.length > 0) {
+      refuse(`${name} does not allow ${lacking.join(', ')}. Allow that, or import its RDB file`);
+    }
+    if (cutsOver) yield* channel.call(primary, [READ_FENCE]);
+  }
+}
+
+const FOR_CUT_OVER = [
+  ['SCAN', '0'],
+  ['EXISTS', 'key'],
+  ['DUMP', 'key'],
+  ['PEXPIRETIME', 'key'],
+  ['CONFIG', 'SET', 'min-replicas-to-write', '0'],
+];
+
+/** The commands that the server lacks or forbids, as far as it says so. None of them runs. */
+function* forbidden(channel: Channel, server: Server, commands: string[][]): Task<string[]> {
+  const [user] = yield* channel.exchange(server, [['ACL', 'WHOAMI']]);
+  if (!(user instanceof Uint8Array)) return [];
+  const dryRuns = commands.map((command) => ['ACL', 'DRYRUN', user, ...command]);
+  const replies = yield* channel.exchange(server, dryRuns);
+  const isForbidden = (reply: unknown) =>
+    reply instanceof ReplyError
+      ? /not found/.test(reply.message)
+      : /permission/.test(textOf(reply));
+  return commands.filter((_, i) => isForbidden(replies[i])).map(([name]) => name);
+}
+
+/** What stays behind. A question that a server refuses gives no remark. */
+export function* remarksOn(
+  source: Source,
+  primaries: readonly SourcePrimary[],
+  target: Target,
+  [shard]: readonly Shard[],
+): Task<string[]> {
+  const questions = [
+    ['ACL', 'USERS'],
+    ['CONFIG', 'GET', ...SETTINGS],
+    ['INFO', 'modules'],
+  ];
+  const [users, settings, modules] = yield* source.channel.exchange(primaries[0], questions);
+  const [ownUsers, ownSettings, ownModules] = yield* target.channel.exchange(shard, questions);
+  const lacking = (names: string[], own: string[]) => names.filter((one) => !own.includes(one));
+  const [wanted, present] = [settings, ownSettings].map(fieldsOf);
+  const differing = SETTINGS.filter((name) => wanted.has(name) && present.has(name))
+    .map((name) => [name, textOf(wanted.get(name)), textOf(present.get(name))])
+    .filter(([, one, other]) => [...one].sort().join() !== [...other].sort().join())
+    .map(([name, one, other]) => `${name} is "${one}" at the source and "${other}" here`);
+  const lists: [string, string[]][] = [
+    [
+      'The cluster lacks these users',
+      lacking(listOf(users).map(textOf), listOf(ownUsers).map(textOf)),
+    ],
+    ['Settings differ', differing],
+    [
+      'The import stops at a value of these modules',
+      lacking(extensionsOf(modules), extensionsOf(ownModules)),
+    ],
+    [
+      'Clients of the source have used commands that the cluster lacks',
+      yield* unknownCommands(source, primaries, target, shard),
+    ],
+  ];
+  return [
+    'Users, settings, cached scripts and published messages are not copied.',
+    ...lists.flatMap(([text, names]) => (names.length > 0 ? `${text}: ${listed(names)}.` : [])),
+  ];
+}
+
+function* unknownCommands(
+  source: Source,
+  primaries: readonly Server[],
+  target: Target,
+  shard: Server,
+): Task<string[]> {
+  const used = new Set<string>();
+  for (const primary of primaries) {
+    const [stats] = yield* source.channel.exchange(primary, [['INFO', 'commandstats']]);
+    for (const [, name] of textOf(stats).matchAll(/^cmdstat_([^|:]+)/gm)) used.add(name);
+  }
+  if (used.size === 0) return [];
+  const [known] = yield* target.channel.exchange(shard, [['COMMAND', 'INFO', ...used]]);
+  return [...used].filter((_, i) => listOf(known)[i] === null);
+}

@@ -1,0 +1,63 @@
+// What an import needs from the program that runs it: time, connections, files and a place for its output.
+
+import type { ReplyError } from '@slotmesh/resp';
+import type { NodeAddress, NoReply } from '@slotmesh/slot-migration';
+import type { Command } from '@slotmesh/slot-migration/internal';
+import type { Time } from './tasks.ts';
+
+/** How the servers of one side are reached. */
+export interface ImportAccess {
+  readonly address: NodeAddress;
+  /** Connects and logs in. A `ReplyError` is the server's refusal of the login. */
+  open(
+    address: NodeAddress,
+    timeoutMs: number,
+    done: (result: Wire | NoReply | ReplyError) => void,
+  ): void;
+}
+
+/** An open connection. Bytes that are not read hold the server back. */
+export interface Wire {
+  /** False once it has failed, or was closed by either side. */
+  readonly isOpen: boolean;
+  send(commands: readonly Command[]): void;
+  /** One call at a time. The bytes stay valid. A failure, silence for `timeoutMs` and `close` end the call and the connection. */
+  read(timeoutMs: number, done: (result: Uint8Array | NoReply) => void): void;
+  close(): void;
+}
+
+/** A file that is imported. */
+export interface ImportFile {
+  readonly path: string;
+  /** Its name with a hash of its content, so that another file under the same name is another source. */
+  identify(): string;
+  /** Each chunk is valid until the next. */
+  chunks(): Iterable<Uint8Array>;
+}
+
+/** What the operator sees. */
+export interface ImportOutput {
+  /** A step of the plan begins. */
+  step(text: string): void;
+  status(text: string, facts: object): void;
+  note(text: string): void;
+}
+
+/** The surroundings of one run. */
+export interface ImportHost {
+  readonly time: Time;
+  readonly cluster: ImportAccess;
+  readonly output: ImportOutput;
+  uniqueId(): string;
+}
+
+/** What the operator has asked for. */
+export interface ImportCommand {
+  readonly name: 'import';
+  /** Only `aborts` needs none. */
+  readonly from: ImportAccess | ImportFile | undefined;
+  readonly cutsOver: boolean;
+  readonly aborts: boolean;
+  /** A cut-over lifts its fence again if the last comparison takes longer. */
+  readonly stopMsMax: number;
+}
