@@ -1,6 +1,7 @@
 // Runs once before the tests of a run, in vitest's own process.
 
 import { findBrowser } from './browser.ts';
+import { ensureCondaPrograms } from './conda.ts';
 import { ensureDeployTools } from './deploy-tools.ts';
 import {
   BROWSER,
@@ -10,7 +11,7 @@ import {
   TOOLS,
   thisMachine,
 } from './install-programs.ts';
-import { ensureNewerServers } from './newer-servers.ts';
+import { ensureNewerServers, REDIS_6 } from './newer-servers.ts';
 import { PORTS_FOLDER_VARIABLE, temporaryDirectory } from './ports.ts';
 import { ensureRedisPy } from './redis-py.ts';
 import { ensureRuntimes, withRuntimes } from './runtimes.ts';
@@ -37,6 +38,7 @@ export function installPrograms(): void {
     ensureNewerServers(say),
     isCi ? ensureRuntimes(say) : null,
     isCi ? ensureDeployTools(say) : null,
+    isCi ? ensureCondaPrograms(say, [REDIS_6], 'is missing') : null,
     isCi ? ensureRedisPy(say) : null,
   ];
   for (const problem of problems.filter((one) => one !== null)) {

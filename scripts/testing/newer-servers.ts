@@ -25,6 +25,8 @@ function newer(name: string, program: string, version: string): NewerServer {
 
 export const REDIS_8: NewerServer = newer('Redis 8', 'redis', '8.8');
 export const VALKEY_9: NewerServer = newer('Valkey 9', 'valkey', '9.1');
+/** The oldest source of a live import. Only a build server installs it. */
+export const REDIS_6: NewerServer = newer('Redis 6', 'redis', '6.2');
 export const NEWER_SERVERS: readonly NewerServer[] = [REDIS_8, VALKEY_9];
 
 /** Installs those that are missing, if it can. Returns null when all are there, otherwise one line that says why they are not. */

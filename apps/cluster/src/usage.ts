@@ -164,6 +164,8 @@ const COMMANDS: readonly CommandHelp[] = [
   --from SOURCE              a URL or host:port, which is followed until Ctrl-C; or an RDB file
   --cut-over                 compares all keys, stops the source's writes, and lets the cluster serve
   --stop-limit SECONDS       the longest stop of writes before it lifts the fence again (default 2)
+  --writes-stopped           cuts over without a fence, if no write arrives; for a source without CONFIG
+  --sentinel-name NAME       the primary, if SOURCE is a Sentinel that watches several
   --abort                    deletes an unfinished import; with --from it also lifts the source's fence
   --from-user NAME           the login at the source, if its URL has none
   --from-pass-file PATH      its password, which may also be in SLOTMESH_FROM_AUTH

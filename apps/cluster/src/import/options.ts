@@ -1,22 +1,22 @@
 // The flags of `slotmesh import`. The source has a login and TLS of its own, so that no password goes to the wrong side.
 
 import { createTlsClient, type FlagValues, readDestination } from '@slotmesh/connect';
-import type { ImportAccess, ImportCommand } from '@slotmesh/operator/internal';
+import type { ImportCommand } from '@slotmesh/operator/internal';
 import { UsageError } from '../errors.ts';
 import { importFile } from './files.ts';
-import { accessTo } from './wires.ts';
+import { accessTo, type Side } from './wires.ts';
 
 type Texts = 'user' | 'pass-file' | 'cacert' | 'cert' | 'key' | 'sni' | 'secret-file';
-type Switches = 'cut-over' | 'abort' | `from-${'tls' | 'any-name' | 'insecure'}`;
+type Switches = 'cut-over' | 'abort' | 'writes-stopped' | `from-${'tls' | 'any-name' | 'insecure'}`;
 
 const TEXT = { type: 'string' } as const;
 const SWITCH = { type: 'boolean' } as const;
 
 export const IMPORT_FLAGS: Readonly<
-  Record<`from-${Texts}` | 'stop-limit', { readonly type: 'string' }> &
+  Record<`from-${Texts}` | 'stop-limit' | 'sentinel-name', { readonly type: 'string' }> &
     Record<Switches, { readonly type: 'boolean' }>
 > = {
-  'stop-limit': TEXT,
+  ...{ 'stop-limit': TEXT, 'writes-stopped': SWITCH, 'sentinel-name': TEXT },
   ...{ 'cut-over': SWITCH, abort: SWITCH, 'from-user': TEXT, 'from-pass-file': TEXT },
   ...{ 'from-tls': SWITCH, 'from-any-name': SWITCH, 'from-insecure': SWITCH, 'from-sni': TEXT },
   ...{ 'from-cacert': TEXT, 'from-cert': TEXT, 'from-key': TEXT, 'from-secret-file': TEXT },
@@ -44,6 +44,14 @@ export function readImport(
   if (values['stop-limit'] !== undefined && !(cutsOver && isLive)) {
     throw new UsageError('--stop-limit needs --cut-over, and a server in --from');
   }
+  const { 'writes-stopped': writesStopped = false, 'sentinel-name': name } = values;
+  if (writesStopped && !(cutsOver && isLive && values['stop-limit'] === undefined)) {
+    throw new UsageError(
+      '--writes-stopped needs --cut-over and a server in --from, and takes no --stop-limit',
+    );
+  }
+  if (name !== undefined && !isLive)
+    throw new UsageError('--sentinel-name needs a server in --from');
   const command = { name: 'import', cutsOver, aborts, stopMsMax: 1000 * Number(seconds) } as const;
   const flags = Object.entries(values).filter(([name]) => name.startsWith(PREFIX));
   if (!isLive) {
@@ -55,7 +63,10 @@ export function readImport(
       flags.map(([name, value]) => [name.slice(PREFIX.length), value]),
     );
     const password = { REDISCLI_AUTH: environment.SLOTMESH_FROM_AUTH };
-    return { ...command, from: accessOf(own, from, password) };
+    const side = sideOf(own, from, password);
+    const secret = environment.SLOTMESH_SENTINEL_AUTH?.replace(/\r?\n$|\r$/, '');
+    const access = accessTo({ ...side, credentials: secret ? { password: secret } : undefined });
+    return { ...command, from: accessTo(side), writesStopped, sentinel: { name, access } };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     const message = error.message.replace(/--pass$/, '--pass-file');
@@ -63,18 +74,18 @@ export function readImport(
   }
 }
 
-function accessOf(
+function sideOf(
   flags: Parameters<typeof readDestination>[0],
   from: string,
   environment: NodeJS.ProcessEnv,
-): ImportAccess {
+): Side {
   const { addresses, login, tls } = readDestination(flags, [from], environment);
   const { user, password, database } = login;
   if (database) throw new UsageError('an import takes all databases: leave out the number');
   const hasLogin = password !== undefined && (password !== '' || user !== undefined);
-  return accessTo({
+  return {
     address: addresses[0],
     credentials: hasLogin ? { password, ...(user !== undefined && { user }) } : undefined,
     tls: createTlsClient(tls, addresses),
-  });
+  };
 }

@@ -1,5 +1,6 @@
 // `slotmesh import` from real servers, under writes and under faults.
 
+import { execSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
@@ -119,7 +120,7 @@ describeWithNewerServers('an import', () => {
     onTestFinished(() => certificates.remove());
     const [source] = await startWithTls(fleet, [VALKEY_9], certificates, STANDALONE);
     const [target] = await cluster(fleet, 1, []);
-    await source.call('SET', 'a', 1);
+    await source.call('MSET', 'a', 1, 'large', 'x'.repeat(600_000));
     await source.call('ACL', 'SETUSER', 'mover', 'on', '>s3cret', '~*', '+@all', '-psync');
     const flags = certificates.clientFlags.map((word) => word.replace(/^--/, '--from-'));
     const url = `rediss://mover:s3cret@localhost:${source.tlsPort}`;
@@ -131,7 +132,7 @@ describeWithNewerServers('an import', () => {
     const rights = '-@all +psync +replconf +info +scan +exists +dump +pexpiretime +select';
     const admin = '+function|list +config|get +config|set';
     await source.call('ACL', 'SETUSER', 'mover', ...`${rights} ${admin}`.split(' '));
-    expect(await succeed(...words)).not.toContain('s3cret');
+    expect(await succeed(...words)).not.toMatch(/s3cret|large values/);
     expect(await target.call('GET', 'a')).toBe('1');
   });
 }, [VALKEY_9]);
@@ -179,7 +180,7 @@ describeWithRedis('an import', () => {
     expect(await replica.call(...FENCE)).toContain('1000000');
   });
 
-  it('fails for a key that differs, and leaves the source as it was', async () => {
+  it('copies keys again that differ', async () => {
     const { source, target } = await pair(redisServer);
     await fillAllTypes([source], 100);
     const first = follow(target, source);
@@ -190,20 +191,16 @@ describeWithRedis('an import', () => {
       redis.call('DEL', 'key:5') redis.call('SET', 'new', 1)`;
     await source.call('EVAL', hidden, 0);
     const { code, output } = await tool(importing(target, source, '--cut-over'));
-    expect(code).toBe(1);
+    expect(code).toBe(0);
     expect(output).toContain('"key:10" in database 0 has another value');
     expect(output).toContain('"key:3" in database 0 has another expiry time');
     expect(output).toContain('"key:5" in database 0 is only in the cluster');
     expect(output).toContain('"new" in database 0 is missing');
-    expect(await source.call('SET', 'a', 1)).toBe('OK');
-    expect(await errorOf(target, 'SET', 'a', 1)).toMatch(/^LOADING/);
-    await succeed('import', target.address, '--abort');
-    expect(await pipeline(target, [['DBSIZE'], ['EXISTS', 'a']])).toEqual([0, 0]);
-    await succeed(...importing(target, source, '--cut-over'));
+    expect(await infoNumber(source, 'sync_full')).toBe(1);
     expect(await target.call('DEBUG', 'DIGEST')).toBe(await source.call('DEBUG', 'DIGEST'));
   });
 
-  it('lifts the fence if a key differs that changes until the end', async () => {
+  it('copies a key again behind the fence, and prints how to lift that', async () => {
     const { source, target } = await pair(redisServer);
     await source.call('CONFIG', 'SET', 'min-replicas-max-lag', 0, 'min-replicas-to-write', 3);
     const ledger = write(source, 0, () => [['INCR', 'hot']]);
@@ -217,8 +214,10 @@ describeWithRedis('an import', () => {
       if (text.startsWith('> Stop the writes')) spoilt = client.call('EVAL', spoil, 0);
     });
     expect(await spoilt).toBeNull();
-    expect([code, output]).toEqual([1, expect.stringContaining('"hot" in database 0 has another')]);
-    await ledger.stop();
+    expect([code, output]).toEqual([0, expect.stringContaining('"hot" in database 0 has another')]);
+    await ledger.check([target]);
+    expect(await target.call('GET', 'hot')).toBe(await source.call('GET', 'hot'));
+    execSync(/by hand: (.*)/.exec(output.slice(0, output.indexOf('> Copy')))![1]);
     expect(await source.call(...FENCE)).toContain('3');
     expect(await source.call('SET', 'a', 1)).toBe('OK');
   });
@@ -317,10 +316,13 @@ describeWithRedis('an import', () => {
       ),
     );
     await running.end('SIGINT');
-    const { id } = JSON.parse(
-      /import_record:(.*)/.exec(await nodes[0].text('INFO', 'slotmesh'))![1],
+    const records = await Promise.all(
+      nodes.map(async (node) =>
+        JSON.parse(/import_record:(.*)/.exec(await node.text('INFO', 'slotmesh'))![1]),
+      ),
     );
-    await nodes[0].call('CLUSTER', 'IMPORT', 'FINISH', id, 0);
+    const offset = Math.min(...records.map(({ parts }) => parts[0].position.offset));
+    await nodes[0].call('CLUSTER', 'IMPORT', 'FINISH', records[0].id, offset);
     expect((await tool(['import', nodes[0].address, '--abort'])).code).toBe(1);
     expect(await succeed(...importing(nodes[0], source))).toContain('Finish the interrupted');
     expect(await askCluster(nodes, ['GET', 'a'])).toBe('2');

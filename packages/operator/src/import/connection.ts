@@ -1,6 +1,7 @@
 // One connection of an import. It sends commands only to the server that is meant. A failure is a reply, and ends the connection.
 
 import { ProtocolError, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import { infoOf } from '@slotmesh/resp/internal';
 import {
   type ClusterReply,
   type NodeAddress,
@@ -15,6 +16,8 @@ export interface Server {
   readonly address: NodeAddress;
   /** Its id in a cluster. No other node gets the commands. */
   readonly node?: string;
+  /** Its `run_id`. No other process gets the commands. */
+  readonly runId?: string | undefined;
 }
 
 const CLOSED = new NoReply('the connection was closed');
@@ -25,6 +28,7 @@ export class Connection {
   readonly #decoder = new ReplyDecoder();
   readonly #identity = new PeerIdentity();
   readonly #opened = new Condition();
+  #runId: string | undefined;
   #wire: Wire | null = null;
   #failure: NoReply | ReplyError | null = null;
 
@@ -48,6 +52,17 @@ export class Connection {
   *reach(server: Server, timeoutMs: number): Task<NoReply | ReplyError | null> {
     if (this.#wire === null && this.#failure === null) yield* this.#open(server, timeoutMs);
     if (this.#failure !== null) return this.#failure;
+    if (server.runId !== undefined && this.#runId === undefined) {
+      this.send([['INFO', 'server']]);
+      const reply = yield* this.receive(timeoutMs);
+      if (reply instanceof NoReply || reply instanceof ReplyError) return reply;
+      this.#runId = infoOf(reply).get('run_id');
+    }
+    if (server.runId !== undefined && server.runId !== this.#runId) {
+      // The right one may have the address by now.
+      this.#fail(new NoReply('it has restarted, or another server has its address'));
+      return this.#failure;
+    }
     const check = this.#identity.check([server]);
     let step = check.next();
     while (!step.done) {
@@ -58,7 +73,7 @@ export class Connection {
   }
 
   send(commands: readonly Command[]): void {
-    this.#wire?.send(commands);
+    if (commands.length > 0) this.#wire?.send(commands);
   }
 
   *receive(timeoutMs: number): Task<ClusterReply> {

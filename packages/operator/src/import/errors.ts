@@ -82,6 +82,17 @@ export function* retry<T>(
   }
 }
 
+/** For work that may fail. Returns null, or why a server has not done it. */
+export function* failureOf(work: Task<unknown>): Task<string | null> {
+  try {
+    yield* work;
+    return null;
+  } catch (error) {
+    if (error instanceof ImportError || isPassing(error)) return error.message;
+    throw error;
+  }
+}
+
 /** Runs the tasks at the same time. None is left in flight after a failure. A failure that does not pass comes first. */
 export function* all<T>(tasks: readonly Task<T>[]): Task<T[]> {
   const values: T[] = [];

@@ -1,18 +1,23 @@
 // `slotmesh import`: decides from the shards' records what is left to do. docs/internals/import.md has the design.
 
 import { keyCountOf } from '@slotmesh/slot-migration';
+import type { ImportRecord } from '@slotmesh/slot-migration/internal';
 import { Disruption, ImportError, refuse, retry } from './errors.ts';
 import { planFileImport, RdbFile } from './file/file-import.ts';
 import { finish, type ImportPlan, type Job, REPLICAS_MS_MAX } from './job.ts';
-import { liftFence, planLiveImport } from './live/live-import.ts';
-import { Source } from './live/source.ts';
+import { hasFenced, planLiveImport } from './live/live-import.ts';
 import type { ImportCommand, ImportFile, ImportHost } from './ports.ts';
 import { requireImporters } from './preflight.ts';
+import { Fence } from './source/fence.ts';
+import { laterWrites } from './source/later-writes.ts';
+import { Source } from './source/source.ts';
 import { importCommand, type Shard, Target } from './target.ts';
 import { Scheduler, type StopSignal, type Task } from './tasks.ts';
 
 /** The same failure is not noted again within this time. */
 const REPEAT_MS = 5000;
+const AGAIN =
+  'To import again, empty the cluster with FLUSHALL on each primary, unless it has writes of its own';
 
 /** One run of the tool. */
 export class Import {
@@ -32,7 +37,8 @@ export class Import {
     };
     this.#command = command;
     this.#job = { target: new Target(cluster), output, uniqueId, disrupted };
-    this.#source = command.from && 'address' in command.from ? new Source(command.from) : null;
+    this.#source =
+      command.from && 'address' in command.from ? new Source(command.from, command.sentinel) : null;
     this.#scheduler = new Scheduler(time);
   }
 
@@ -66,16 +72,24 @@ export class Import {
     if (decided !== undefined) {
       if (aborts) refuse('a shard serves clients already. Finish the import without --abort');
       const offsets = decided.parts.map(({ position }) => position?.offset ?? 0);
+      const changeSince = () => retry(null, job.disrupted, () => this.#changeSince(decided));
       const start = function* () {
-        yield* finish(job, decided.id, offsets, null);
+        yield* finish(job, decided.id, [...offsets, decided.repairs ?? 0], null);
+        const change = yield* changeSince();
+        if (change !== null)
+          throw new ImportError('DATA_DIFFER', `all shards serve clients, but ${change}. ${AGAIN}`);
         return { text: 'All shards serve clients' };
       };
       return { lines: [`1. Finish the interrupted cut-over from ${decided.source}.`], start };
     }
-    if (aborts) return this.#planAbort(shards);
+    if (aborts) return yield* this.#planAbort(shards);
     const source = this.#source ?? new RdbFile(from as ImportFile);
     const hasKeys = shards.some(({ info }) => keyCountOf(info) > 0);
-    if (unfinished.length === 0 && hasKeys && done.some((one) => one.source === source.name)) {
+    const finished = done.find((one) => one.source === source.name);
+    if (unfinished.length === 0 && hasKeys && finished !== undefined) {
+      const change = yield* this.#changeSince(finished);
+      if (change !== null)
+        refuse(`an import from ${source.name} has finished, but ${change}. ${AGAIN}`);
       const line = `Nothing to do: an import from ${source.name} has finished. Later writes of the source are not copied.`;
       return { lines: [line], start: null };
     }
@@ -84,7 +98,13 @@ export class Import {
       : planFileImport(job, shards, source);
   }
 
-  #planAbort(shards: readonly Shard[]): ImportPlan {
+  /** Null if the source still has the data that were verified. */
+  *#changeSince(record: ImportRecord): Task<string | null> {
+    const { cutsOver, writesStopped } = this.#command;
+    return this.#source && (yield* laterWrites(this.#source, record, cutsOver && !writesStopped));
+  }
+
+  *#planAbort(shards: readonly Shard[]): Task<ImportPlan> {
     const job = this.#job;
     const { target, disrupted } = job;
     const importing = shards.filter(({ isImporting }) => isImporting);
@@ -96,10 +116,12 @@ export class Import {
     const lines = [
       `1. Delete the ${keys} keys of the unfinished import, and let the cluster serve clients.`,
     ];
-    if (source !== null) lines.push('Before that, lift the fence from the source.');
+    const fence = source && new Fence(source, job);
+    if (source && hasFenced(shards, source, yield* source.primaries()))
+      lines.push('Before that, lift the fence from the source.');
     else if (isFenced) lines.push('Warning: the source may be fenced. Give --from to lift that.');
     const start = function* (signal: StopSignal) {
-      if (source !== null) yield* liftFence(job, source);
+      if (fence !== null) yield* fence.lift();
       yield* retry(signal, disrupted, function* () {
         yield* target.replicate(yield* target.shards(), importCommand('ABORT'), REPLICAS_MS_MAX);
       });

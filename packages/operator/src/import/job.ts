@@ -37,6 +37,9 @@ export interface ImportPlan {
 export interface ImportResult {
   readonly text: string;
   readonly keysCompared?: number;
+  readonly keysCopiedAgain?: number;
+  /** Large values whose last content has not been compared. */
+  readonly valuesNotCompared?: number;
   /** From the fence until the cluster serves clients. */
   readonly writesStoppedMs?: number;
 }
@@ -92,7 +95,7 @@ export function* begin(
 
 /**
  * Lets the shards serve clients. The first that does has saved the decision, so this is never stopped, and a new run completes it.
- * `offsets` are those that were verified.
+ * `offsets` are those that were verified. The number of the last repair may follow them.
  */
 export function* finish(
   { target, output, disrupted }: Job,

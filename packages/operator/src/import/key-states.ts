@@ -11,7 +11,7 @@ import { ValueDigest } from './value-digest.ts';
 
 export type Owner = Server & { readonly slots: SlotSet };
 
-/** One side of the import. */
+/** The cluster, for reading its keys. */
 export interface Side {
   readonly channel: Channel;
   readonly owners: readonly Owner[];
@@ -19,8 +19,6 @@ export interface Side {
   readonly greeting: Command;
 }
 
-/** Reading a key does not count as its use. Redis 7.0 lacks the command. */
-export const SOURCE_GREETING: Command = ['CLIENT', 'NO-TOUCH', 'ON'];
 /** Only such a client gets keys during an import, and it also sees those that have expired by the cluster's clock. */
 export const TARGET_GREETING: Command = ['CLIENT', 'IMPORT-SOURCE', 'ON'];
 
@@ -49,12 +47,12 @@ export function* callIn(
   );
 }
 
-/** Sends each of `names` for each key to its owner. Returns the replies by key. */
+/** Sends a command with each of `heads` for each key to its owner. Returns the replies by key. */
 export function* askOwners(
   side: Side,
   database: number,
   keys: readonly Uint8Array[],
-  names: readonly string[],
+  heads: readonly (readonly string[])[],
 ): Task<unknown[][]> {
   const results = new Array<unknown[]>(keys.length);
   const slots = keys.map((key) => keySlot(key));
@@ -64,12 +62,12 @@ export function* askOwners(
     for (const [i, slot] of slots.entries()) {
       if (!owner.slots.has(slot)) continue;
       own.push(i);
-      for (const name of names) commands.push([name, keys[i]]);
+      for (const head of heads) commands.push([...head, keys[i]]);
     }
     if (own.length === 0) return;
     const replies = yield* callIn(side, owner, database, commands);
     for (const [k, i] of own.entries()) {
-      results[i] = replies.slice(k * names.length, (k + 1) * names.length);
+      results[i] = replies.slice(k * heads.length, (k + 1) * heads.length);
     }
   };
   yield* all(side.owners.map(ask));
@@ -80,9 +78,13 @@ export function* readKeys(
   side: Side,
   database: number,
   keys: readonly Uint8Array[],
+  withValues = true,
 ): Task<KeyState[]> {
-  const replies = yield* askOwners(side, database, keys, ['DUMP', 'PEXPIRETIME']);
-  return replies.map(([payload, expiry]) => ({
+  const replies = yield* askOwners(side, database, keys, [
+    ['PEXPIRETIME'],
+    ...(withValues ? [['DUMP']] : []),
+  ]);
+  return replies.map(([expiry, payload = null]) => ({
     payload: payload as Uint8Array | null,
     expiry: String(expiry),
   }));
@@ -96,15 +98,10 @@ export function digestOf(payload: Uint8Array): string {
   }
 }
 
-/** Null if the two are equal. Equal bytes need no decoding. */
-export function differenceOf(source: KeyState, target: KeyState): string | null {
-  const [wanted, found] = [source.payload, target.payload];
-  if (wanted === null) return found === null ? null : 'is only in the cluster';
-  if (found === null) return 'is missing';
-  if (source.expiry !== target.expiry) return 'has another expiry time';
+/** Of two replies to DUMP. Equal bytes need no decoding. */
+export function isSameValue(wanted: Uint8Array, found: Uint8Array): boolean {
   const [left, right] = [wanted, found].map((bytes) => bytes.subarray(0, -FOOTER_BYTES));
-  const isEqual = isSame(left, right) || digestOf(wanted) === digestOf(found);
-  return isEqual ? null : 'has another value';
+  return isSame(left, right) || digestOf(wanted) === digestOf(found);
 }
 
 export function isSame(left: Uint8Array, right: Uint8Array): boolean {
@@ -113,17 +110,23 @@ export function isSame(left: Uint8Array, right: Uint8Array): boolean {
   return true;
 }
 
-export interface Difference {
+export interface KeyName {
   readonly database: number;
   readonly key: Uint8Array;
+}
+
+export interface Difference extends KeyName {
   readonly problem: string;
 }
 
+export function keyText({ database, key }: KeyName): string {
+  return `${JSON.stringify(textOf(key.subarray(0, KEY_BYTES_SHOWN)))} in database ${database}`;
+}
+
 export function dataDiffer(differences: readonly Difference[]): ImportError {
-  const shown = differences.slice(0, DIFFERENCES_SHOWN).map(({ database, key, problem }) => {
-    const name = JSON.stringify(textOf(key.subarray(0, KEY_BYTES_SHOWN)));
-    return `${name} in database ${database} ${problem}`;
-  });
+  const shown = differences
+    .slice(0, DIFFERENCES_SHOWN)
+    .map((one) => `${keyText(one)} ${one.problem}`);
   const more = differences.length - shown.length;
   const list = shown.join('; ') + (more > 0 ? `; and at least ${more} more` : '');
   return new ImportError('DATA_DIFFER', `the verification has failed: ${list}`);

@@ -60,4 +60,8 @@ export interface ImportCommand {
   readonly aborts: boolean;
   /** A cut-over lifts its fence again if the last comparison takes longer. */
   readonly stopMsMax: number;
+  /** The operator has stopped the application, so a cut-over needs no fence. */
+  readonly writesStopped?: boolean;
+  /** For a Sentinel in `from`: the name of the primary, and the login to try if that of `from` is refused. */
+  readonly sentinel?: { readonly name?: string | undefined; readonly access?: ImportAccess };
 }

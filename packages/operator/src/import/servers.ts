@@ -1,6 +1,6 @@
 // Commands for the servers on one side of an import. Each user has a `Channel` of its own, so that users can work at the same time.
 
-import type { Reply } from '@slotmesh/resp';
+import { type Reply, ReplyError } from '@slotmesh/resp';
 import { type Info, infoOf } from '@slotmesh/resp/internal';
 import type { ClusterReply, NodeCall } from '@slotmesh/slot-migration';
 import { addressText, ClusterAccess, type Command } from '@slotmesh/slot-migration/internal';
@@ -95,12 +95,21 @@ export class ClusterSurvey {
 
   *#call(calls: readonly NodeCall[]): Task<ClusterReply[]> {
     const groups = [...groupBy(calls, nameOf).values()];
-    const ask = (own: NodeCall[]) =>
-      this.#channel.exchange(
-        own[0],
+    const channel = this.#channel;
+    const ask = function* (own: NodeCall[]): Task<readonly ClusterReply[]> {
+      const [first] = own;
+      const replies = yield* channel.exchange(
+        first,
         own.map(({ command }) => command),
-        own[0].timeoutMs,
+        first.timeoutMs,
       );
+      if (first.command[0] !== 'INFO' || !(replies[0] instanceof ReplyError)) return replies;
+      // Redis 6.2 takes no list of sections.
+      return [
+        ...(yield* channel.exchange(first, [['INFO']], first.timeoutMs)),
+        ...replies.slice(1),
+      ];
+    };
     const replies = (yield* all(groups.map(ask))).flat();
     const byCall = new Map(groups.flat().map((call, i) => [call, replies[i]]));
     return calls.map((call) => byCall.get(call) ?? null);
@@ -112,5 +121,9 @@ export class ClusterSurvey {
 }
 
 export function serverOf({ id, host, port, report }: SurveyedNode): Server {
-  return { address: report?.address ?? { host, port }, node: id };
+  return {
+    address: report?.address ?? { host, port },
+    node: id,
+    runId: report?.info.get('run_id'),
+  };
 }

@@ -29,6 +29,8 @@ export interface ImportRecord {
   /** The slots of this shard. */
   readonly slots: SlotSet;
   readonly parts: readonly ImportPart[];
+  /** The number of the last repair, which has changed keys beside the stream. */
+  readonly repairs?: number;
 }
 
 /** The shard is not where the command expects it. The tool reads the record again, and continues from there. */
@@ -50,13 +52,14 @@ export function formatImportRecord(record: ImportRecord): string {
 /** Null if the text is damaged, or of another version. */
 export function parseImportRecord(text: string): ImportRecord | null {
   try {
-    const { version, id, source, state, slots, parts } = JSON.parse(text) ?? {};
+    const { version, id, source, state, slots, parts, repairs } = JSON.parse(text) ?? {};
     const hasTexts = [id, source, slots].every((one) => typeof one === 'string');
     if (version !== 1 || !hasTexts || !STATES.includes(state)) return null;
     if (!Array.isArray(parts) || !parts.every(isPart)) return null;
     return {
       ...{ version, id, source, state, slots: SlotSet.parse(slots) },
       parts: parts.map(({ slots: own, position }) => ({ slots: SlotSet.parse(own), position })),
+      ...(Number.isSafeInteger(repairs) && { repairs }),
     };
   } catch (error) {
     if (error instanceof SyntaxError || error instanceof SlotRangeError) return null;

@@ -43,6 +43,7 @@ const STEPS: ReadonlyMap<string, readonly [count: number, run: (call: Call) => v
   ['SNAPSHOT', [7, snapshot]],
   ['LOADED', [7, loaded]],
   ['STREAM', [9, stream]],
+  ['REPAIR', [8, repair]],
   ['STATE', [5, changeState]],
   ['FINISH', [5, finish]],
   ['ABORT', [3, abort]],
@@ -166,6 +167,24 @@ function stream(call: Call): void {
   }
 }
 
+/** `REPAIR id part offset number commands`. The commands make keys equal to those that the source had at this offset. */
+function repair(call: Call): void {
+  const { context, args, reply, slots } = call;
+  const { record, part } = partOf(call);
+  const { position, slots: source } = record.parts[part];
+  const repairs = countAt(args, 6);
+  const bytes = copyOf(args, 7);
+  if (bytes.length > 0) {
+    if (position?.offset !== countAt(args, 5))
+      throw wrongPosition('this node is at another offset');
+    requireMemory(context, bytes.length);
+    // A failure costs no snapshot: these keys differ anyway.
+    new StreamImport(position, { source, own: slots }).push(context, bytes, null);
+  }
+  store(context, { ...record, repairs });
+  reply.simple('OK');
+}
+
 /** `STATE id COPYING|FENCED` */
 function changeState(call: Call): void {
   const state = printedOf(call.args, 4).toLowerCase();
@@ -174,7 +193,7 @@ function changeState(call: Call): void {
   call.reply.simple('OK');
 }
 
-/** `FINISH id offsets`: the shard serves clients. Each part must have reached its offset, which the tool has verified. It may be repeated. */
+/** `FINISH id offsets`: the shard serves clients. Each part must have reached its offset, which the tool has verified, and the record the repair that follows them. It may be repeated. */
 function finish(call: Call): void {
   const { context, args, reply } = call;
   const { importState } = context.server;
@@ -185,8 +204,9 @@ function finish(call: Call): void {
   }
   const record = recordOf(call);
   const offsets = latin1Of(args, 4).split(',').map(Number);
+  const lacksRepairs = (record.repairs ?? 0) < (offsets[record.parts.length] ?? 0);
   const parts = record.parts.map(({ slots, position }, i) => {
-    if (position === null || !(position.offset >= offsets[i])) {
+    if (position === null || lacksRepairs || !(position.offset >= offsets[i])) {
       throw failure('this shard has lost a part of the data that were verified');
     }
     return { slots, position: { ...position, offset: offsets[i] } };

@@ -2,6 +2,7 @@
 // after any disruption it reads the shards' records, and continues where they are.
 
 import type { Reply } from '@slotmesh/resp';
+import type { Info } from '@slotmesh/resp/internal';
 import type { ImportPosition, ImportRecord } from '@slotmesh/slot-migration/internal';
 import { all, Disruption, ImportError, retry } from '../errors.ts';
 import { Channel, nameOf } from '../servers.ts';
@@ -48,6 +49,8 @@ export class Follower {
   #begunRounds = 0;
   #doneRound = 0;
   #isRoundWanted = false;
+  /** The shards get the stream only up to here. */
+  #limit = Number.POSITIVE_INFINITY;
   /** Snapshots since the shards last had all of the stream. */
   #snapshots = 0;
 
@@ -92,7 +95,12 @@ export class Follower {
   *sourceOffset(channel: Channel): Task<number> {
     const link = this.#link;
     if (link === null || !this.isFollowing) throw new Disruption(INTERRUPTED);
-    const info = yield* channel.info(link.server, 'replication');
+    return this.offsetIn(yield* channel.info(link.server, 'replication'));
+  }
+
+  /** The offset in the source's INFO. @throws Disruption if it belongs to another stream */
+  offsetIn(info: Info): number {
+    const link = this.#link!;
     if (info.get('role') === 'master' && info.get('master_replid') === link.history) {
       return Number(info.get('master_repl_offset'));
     }
@@ -101,9 +109,28 @@ export class Follower {
     throw new Disruption(`${nameOf(link.server)} is no longer the same primary`);
   }
 
-  /** Gives up the replies that are in flight. */
+  /** Until `release`, the shards get nothing that the source writes from now on. */
+  hold(): void {
+    this.#limit = this.#link!.stream.end;
+  }
+
+  /** Brings the shards to this offset, and holds them there. @throws Disruption */
+  *advanceTo(offset: number): Task<void> {
+    this.#limit = offset;
+    this.#events.work.notify();
+    yield* this.#untilApplied(this.#link, offset, 0);
+  }
+
+  release(): void {
+    this.#limit = Number.POSITIVE_INFINITY;
+    this.#events.work.notify();
+  }
+
+  /** Gives up the replies that are in flight, and ends the waits for them. */
   interrupt(): void {
     this.#toTarget.close();
+    this.isFollowing = false;
+    this.#events.round.notify();
   }
 
   *untilFollowing(): Task<void> {
@@ -116,6 +143,10 @@ export class Follower {
     const offset = yield* this.sourceOffset(channel);
     const round = this.#begunRounds + 1;
     this.wake();
+    yield* this.#untilApplied(link, offset, round);
+  }
+
+  *#untilApplied(link: SourceLink | null, offset: number, round: number): Task<void> {
     while (this.#doneRound < round || this.appliedOffset < offset) {
       if (this.#link !== link || !this.isFollowing) throw new Disruption(INTERRUPTED);
       yield* this.#next('round');
@@ -142,9 +173,10 @@ export class Follower {
     this.#isRoundWanted = true;
     for (;;) {
       const from = Math.min(...offsets);
-      while (link.stream.end === from && !this.#isRoundWanted) yield* this.#awaitBytes(link);
+      const end = () => Math.max(from, Math.min(link.stream.end, this.#limit));
+      while (end() === from && !this.#isRoundWanted) yield* this.#awaitBytes(link);
       if (link.stream.end === from && link.failure !== null) throw link.failure;
-      const to = Math.min(link.stream.end, from + ROUND_BYTES);
+      const to = Math.min(end(), from + ROUND_BYTES);
       yield* this.#round(link, shards, offsets, to);
       offsets = offsets.map((offset) => Math.max(offset, to));
       progressed();
@@ -178,6 +210,7 @@ export class Follower {
       link.close();
       throw error;
     }
+    source.recognize(link.history);
     if (link.snapshot === null) return link;
     if (++this.#snapshots > SNAPSHOTS_MAX) {
       throw new ImportError(

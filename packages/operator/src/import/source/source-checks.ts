@@ -2,15 +2,18 @@
 
 import { ReplyError } from '@slotmesh/resp';
 import { fieldsOf, type Info, listOf, textOf } from '@slotmesh/resp/internal';
+import { NoReply } from '@slotmesh/slot-migration';
 import { databasesOf, type Libraries } from '@slotmesh/slot-migration/internal';
 import { extensionsOf } from '../../admin/extensions.ts';
 import type { Server } from '../connection.ts';
-import { refuse } from '../errors.ts';
-import { type Load, listed } from '../preflight.ts';
+import { Disruption, refuse } from '../errors.ts';
+import type { ImportCommand } from '../ports.ts';
+import { type Load, listed, megabytes } from '../preflight.ts';
 import { type Channel, nameOf } from '../servers.ts';
 import type { Shard, Target } from '../target.ts';
 import type { Task } from '../tasks.ts';
-import { READ_FENCE } from './fence.ts';
+import { READ_FENCE, requireFenceable, WITHOUT_FENCE } from './fence.ts';
+import { roomOf } from './pace.ts';
 import type { Source, SourcePrimary } from './source.ts';
 
 const SETTINGS = ['maxmemory-policy', 'notify-keyspace-events', 'appendonly'];
@@ -27,20 +30,16 @@ export function* requireSource(
   { channel }: Source,
   primaries: readonly SourcePrimary[],
   shards: readonly Shard[],
-  cutsOver: boolean,
+  { cutsOver, writesStopped }: ImportCommand,
 ): Task<void> {
   for (const primary of primaries) {
     const name = nameOf(primary);
     const version = primary.info.get('redis_version') ?? 'unknown';
-    if (!(Number.parseInt(version, 10) >= 7)) {
-      refuse(`${name} has version ${version}, and a live import needs 7.0. Import its RDB file`);
+    if (!(Number.parseFloat(version) >= 6.2)) {
+      refuse(`${name} has version ${version}, and a live import needs 6.2. Import its RDB file`);
     }
     if (shards.some(({ info }) => info.get('run_id') === primary.info.get('run_id'))) {
       refuse(`${name} is a node of the cluster that would import`);
-    }
-    // Its min-replicas-to-write stops the reads of the last comparison too.
-    if (cutsOver && (primary.info.get('durable_mode') ?? 'off') !== 'off') {
-      refuse(`${name} has durable writes, so it cannot be fenced. Turn them off first`);
     }
     if (primary.hasOpenSlots) refuse(`slots of ${name} are moving. Let that finish first`);
     const needed = [
@@ -52,8 +51,26 @@ export function* requireSource(
     if (lacking.length > 0) {
       refuse(`${name} does not allow ${lacking.join(', ')}. Allow that, or import its RDB file`);
     }
-    if (cutsOver) yield* channel.call(primary, [READ_FENCE]);
+    if (!cutsOver || writesStopped) continue;
+    const [values] = yield* channel.exchange(primary, [READ_FENCE]);
+    if (values instanceof NoReply) throw new Disruption(`${name}: ${values.reason}`);
+    const set = ['CONFIG', 'SET', 'min-replicas-to-write', '0'];
+    if (listOf(values).length === 0 || (yield* forbidden(channel, primary, [set])).length > 0) {
+      refuse(`${name} does not allow CONFIG, so it cannot be fenced. ${WITHOUT_FENCE}`);
+    }
+    yield* requireFenceable(channel, primary);
   }
+}
+
+/** The first replica makes a server keep a backlog, which counts for its `maxmemory`. Returns remarks. @throws ImportError */
+export function checkBacklogRoom(primary: SourcePrimary): string[] {
+  const { info } = primary;
+  const [room, bytes] = [roomOf(info), Number(info.get('repl_backlog_size'))];
+  if (info.get('repl_backlog_active') !== '0' || !(room < bytes)) return [];
+  const problem = `${nameOf(primary)} has room for ${megabytes(room)}, and an import makes it keep a backlog of ${megabytes(bytes)}`;
+  if (Number(info.get('evicted_keys')) > 0)
+    return [`Warning: ${problem}. It will evict more keys.`];
+  refuse(`${problem}. Raise its maxmemory, or lower its repl-backlog-size`);
 }
 
 const FOR_CUT_OVER = [
@@ -61,7 +78,6 @@ const FOR_CUT_OVER = [
   ['EXISTS', 'key'],
   ['DUMP', 'key'],
   ['PEXPIRETIME', 'key'],
-  ['CONFIG', 'SET', 'min-replicas-to-write', '0'],
 ];
 
 /** The commands that the server lacks or forbids, as far as it says so. None of them runs. */
@@ -86,17 +102,23 @@ export function* remarksOn(
 ): Task<string[]> {
   const questions = [
     ['ACL', 'USERS'],
-    ['CONFIG', 'GET', ...SETTINGS],
     ['INFO', 'modules'],
+    ...SETTINGS.map((name) => ['CONFIG', 'GET', name]),
   ];
-  const [users, settings, modules] = yield* source.channel.exchange(primaries[0], questions);
-  const [ownUsers, ownSettings, ownModules] = yield* target.channel.exchange(shard, questions);
+  const [users, modules, ...settings] = yield* source.channel.exchange(primaries[0], questions);
+  const [ownUsers, ownModules, ...ownSettings] = yield* target.channel.exchange(shard, questions);
   const lacking = (names: string[], own: string[]) => names.filter((one) => !own.includes(one));
-  const [wanted, present] = [settings, ownSettings].map(fieldsOf);
+  const [wanted, present] = [settings, ownSettings].map((replies) =>
+    fieldsOf(replies.flatMap(listOf)),
+  );
   const differing = SETTINGS.filter((name) => wanted.has(name) && present.has(name))
     .map((name) => [name, textOf(wanted.get(name)), textOf(present.get(name))])
     .filter(([, one, other]) => [...one].sort().join() !== [...other].sort().join())
     .map(([name, one, other]) => `${name} is "${one}" at the source and "${other}" here`);
+  const isSearch = (name: string) => /^(search|searchlight|ft)$/i.test(name);
+  const [indexes] = extensionsOf(modules).some(isSearch)
+    ? yield* source.channel.exchange(primaries[0], [['FT._LIST']])
+    : [[]];
   const lists: [string, string[]][] = [
     [
       'The cluster lacks these users',
@@ -104,8 +126,12 @@ export function* remarksOn(
     ],
     ['Settings differ', differing],
     [
+      'These search indexes are skipped, and their keys are copied',
+      Array.isArray(indexes) ? indexes.map(textOf) : ['all'],
+    ],
+    [
       'The import stops at a value of these modules',
-      lacking(extensionsOf(modules), extensionsOf(ownModules)),
+      lacking(extensionsOf(modules), extensionsOf(ownModules)).filter((name) => !isSearch(name)),
     ],
     [
       'Clients of the source have used commands that the cluster lacks',

@@ -26,6 +26,8 @@ const LINE_FEED = 10;
 /** Without `listening-port`, so that no Sentinel can reach this replica and promote it. */
 const GREETING = [
   ['REPLCONF', 'capa', 'eof', 'capa', 'psync2'],
+  // Sentinels skip a replica whose name does not resolve, so they send it no readers. The empty label spares them the query.
+  ['REPLCONF', 'ip-address', 'slotmesh-import..invalid'],
   // Valkey writes hashes with expiring fields only for a version that can read them.
   ['REPLCONF', 'version', '9.0.0'],
 ];
@@ -57,13 +59,13 @@ export class SourceLink {
     const name = nameOf(this.server);
     const ask = (...commands: Command[]) =>
       connection.exchange(this.server, commands, GREETING_MS_MAX);
-    const [reply] = yield* ask(['INFO', 'replication', 'modules']);
+    const [reply, modules] = yield* ask(['INFO', 'replication'], ['INFO', 'modules']);
     const error = errorOf(reply, name, 'INFO');
     if (error !== null) throw error;
     const info = infoOf(reply);
     requireHistory(name, info, positions);
     // A slotmesh would refuse its clients' writes of an extension that a replica has not announced.
-    const extensions = extensionsOf(reply).map((one) => ['REPLCONF', 'capa', `extension:${one}`]);
+    const extensions = extensionsOf(modules).map((one) => ['REPLCONF', 'capa', `extension:${one}`]);
     yield* ask(...GREETING, ...extensions);
     const known = positions.flatMap((one) => (one !== null && isInHistory(info, one) ? [one] : []));
     const from = known.length === positions.length ? Math.min(...known.map((p) => p.offset)) : -1;
@@ -149,7 +151,7 @@ export class SourceLink {
 }
 
 /** Whether the source has had the same data at this position. */
-function isInHistory(info: Info, { history, offset }: ImportPosition): boolean {
+export function isInHistory(info: Info, { history, offset }: ImportPosition): boolean {
   if (history === info.get('master_replid'))
     return offset <= Number(info.get('master_repl_offset'));
   return history === info.get('master_replid2') && offset < Number(info.get('second_repl_offset'));
@@ -164,6 +166,10 @@ export function requireHistory(
   const ids = [info.get('master_replid'), info.get('master_replid2')];
   const copied = positions.filter((one) => one !== null);
   if (copied.length === 0 || copied.some(({ history }) => ids.includes(history))) return;
+  refuseStranger(name);
+}
+
+export function refuseStranger(name: string): never {
   refuse(
     `${name} does not have the replication history that the cluster has copied: it has restarted, has had no replica for long, or is another server. If it has the right data, run the import with --abort, and then again`,
   );
