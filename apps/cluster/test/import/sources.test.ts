@@ -101,7 +101,7 @@ describeWithNewerServers(
       const digests = ['DEBUG', 'DIGEST-VALUE', 'hash1', 'list1', 'list2', 'set1', 'string1'];
       expect(await target.call(...digests)).toEqual(await source.call(...digests));
       const log = String(await source.call('COMMANDLOG', 'GET', -1, 'LARGE-REPLY'));
-      expect(log.match(/(?<=DUMP,)\w+/g)!.sort()).toEqual(copied);
+      expect(log.match(/(?<=DUMP,)\w+\d/g)!.sort()).toEqual(copied);
     });
 
     it('is not confused with the server at an announced address', async () => {
