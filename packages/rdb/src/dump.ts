@@ -18,7 +18,7 @@ const VERSION_BYTES = 2;
 const CHECKSUM_BYTES = 8;
 const FIRST_BYTES = 128;
 const SPARE_BYTES_MAX: number = 16 * 1024;
-const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
+export const FOOTER_BYTES: number = VERSION_BYTES + CHECKSUM_BYTES;
 
 /** The buffer of the last writer, for the next one. A copy of a short payload costs less than a new buffer that has to grow. */
 let spare: Uint8Array | null = null;

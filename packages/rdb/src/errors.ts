@@ -7,8 +7,8 @@ export type RdbErrorCode =
   /** A byte is neither an opcode nor a type. The rest cannot be read, because the length of the item is unknown. */
   | 'UNKNOWN_OPCODE'
   /**
-   * A type or opcode that is known and cannot be read: those of release candidates, values of modules in version 1, arrays, hash
-   * templates, metadata of keys.
+   * A type or opcode that is known and cannot be read: those of release candidates, values of modules in version 1, arrays and other
+   * newer types, metadata of keys.
    */
   | 'UNSUPPORTED_TYPE'
   /** A length has an invalid encoding, or is invalid in its place. */
@@ -81,7 +81,7 @@ export class RdbUsageError extends Error {
 const KEY_BYTES_QUOTED_MAX = 64;
 
 /** A key for messages: short, and without control characters that could affect a terminal or a log. */
-function quote(key: Uint8Array): string {
+export function quote(key: Uint8Array): string {
   let text = '';
   for (const byte of key.subarray(0, KEY_BYTES_QUOTED_MAX)) {
     const isPlain = byte >= 0x20 && byte < 0x7f && byte !== 0x22 && byte !== 0x5c;

@@ -1,17 +1,19 @@
-// Hot path: per entry of an import; bench in apps/cluster/bench/import.bench.ts. Copies chosen entries of a file into small files of
-// the same version, without encoding them again.
+// Hot path: per entry of an import; bench in apps/cluster/bench/import.bench.ts. Copies chosen entries of a file into small files,
+// without encoding them again. A newer version is lowered, so that replicas of slotmesh 0.5.0 read them.
 //
 // The bytes of an entry are all those behind the entry before it. So they include its expiry, and any other opcode in between.
 
-import { HEADER_BYTES } from './decoding/decode-header.ts';
+import { HEADER_BYTES, lowerHeader } from './decoding/decode-header.ts';
+import { FOOTER_BYTES } from './dump.ts';
 import { RdbEncoder } from './encoding/encoder.ts';
-import { Opcode } from './format.ts';
+import { NO_EXPIRY, Opcode } from './format.ts';
+import type { RdbEntryHead } from './visitor.ts';
 
 const FIRST_BYTES: number = 64 * 1024;
 /** The end of a file without a checksum. */
 const END = Uint8Array.of(Opcode.end, 0, 0, 0, 0, 0, 0, 0, 0);
 
-/** Gets the same chunks as a reader. Call {@link keep} or {@link skip} for each entry, and {@link take} after each chunk. */
+/** Gets the same chunks as a reader. Call {@link keep}, {@link replace} or {@link skip} for each entry, and {@link take} after each chunk. */
 export class RdbExcerpts {
   readonly #header = new Uint8Array(HEADER_BYTES);
   /** The input from `#chunksStart` to `#chunksEnd`. There are many chunks while a large value arrives. */
@@ -45,6 +47,20 @@ export class RdbExcerpts {
     this.#runEnd = end;
   }
 
+  /** Like {@link keep}, with the value of a payload. For an entry that does not stand alone, or that the lowered version lacks. */
+  replace(end: number, head: RdbEntryHead, payload: Uint8Array): void {
+    this.skip(end);
+    this.keep(end, head.database);
+    const encoder = this.#encoder!;
+    if (head.expireAtMs !== NO_EXPIRY) {
+      encoder.byte(Opcode.expireTimeMs);
+      encoder.int64(head.expireAtMs);
+    }
+    encoder.byte(payload[0]);
+    encoder.string(head.keyBytes, head.keyStart, head.keyEnd);
+    encoder.raw(payload, 1, payload.length - FOOTER_BYTES);
+  }
+
   skip(end: number): void {
     this.#copyRun();
     this.#runStart = end;
@@ -65,7 +81,7 @@ export class RdbExcerpts {
 
   #begin(): RdbEncoder {
     this.#encoder = new RdbEncoder(false, FIRST_BYTES);
-    this.#encoder.raw(this.#header);
+    this.#encoder.raw(lowerHeader(this.#header));
     return this.#encoder;
   }
 

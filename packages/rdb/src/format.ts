@@ -2,11 +2,15 @@
 
 /** The oldest version that can be read. For a reader, versions before 9 differ only in the checksum. */
 export const VERSION_MIN = 1;
-export const VERSION_MAX = 15;
+/** A new version adds types and opcodes, and keeps the others. So every version below Valkey's is read, up to the first item that is unknown. */
+export const VERSION_MAX = 79;
 /** The version of Valkey 9, whose files begin with its own name. */
 export const VALKEY_VERSION = 80;
 /** The newest version of Valkey that can be read, as far as it has the types of version 80. */
-export const VALKEY_VERSION_MAX = 81;
+export const VALKEY_VERSION_MAX = 89;
+/** The newest versions that a reader takes by default, and that slotmesh 0.5.0 loads. */
+export const DEFAULT_VERSION_MAX = 15;
+export const DEFAULT_VALKEY_VERSION_MAX = 81;
 /** The first version with a checksum. */
 export const CHECKSUM_SINCE = 5;
 /** The versions of Redis that can be written. */
@@ -57,6 +61,8 @@ export const Type = {
 export const Opcode = {
   /** Valkey 9 writes it as 243 (0xf3), its low byte. In Redis that is another opcode. */
   slotImport: 0x1f3,
+  /** The next key is exempt from eviction. */
+  bless: 241,
   hashTemplate: 242,
   keyMetadata: 243,
   slotInfo: 244,
@@ -89,7 +95,10 @@ export const NO_EXPIRY = -1;
 const FORKED_MIN = 22;
 const FORKED_MAX = 243;
 /** Added to such a byte of Valkey. */
-const OF_VALKEY = 0x100;
+export const OF_VALKEY = 0x100;
+/** Added to a byte that Redis has used only since {@link TEMPLATES_SINCE}, in an older version. */
+export const TOO_EARLY = 0x200;
+const TEMPLATES_SINCE = 15;
 
 export function isValkeyVersion(version: number): boolean {
   return version >= VALKEY_VERSION && version <= VALKEY_VERSION_MAX;
@@ -97,6 +106,12 @@ export function isValkeyVersion(version: number): boolean {
 
 /** The type or opcode that a byte means in files and payloads of a version. */
 export function typeOfByte(byte: number, version: number): number {
-  const isForked = version >= VALKEY_VERSION && byte >= FORKED_MIN && byte <= FORKED_MAX;
-  return isForked ? OF_VALKEY + byte : byte;
+  if (byte < FORKED_MIN || byte > FORKED_MAX) return byte;
+  if (version >= VALKEY_VERSION) return OF_VALKEY + byte;
+  const isEarly = version < TEMPLATES_SINCE && byte > Type.array && byte <= Opcode.hashTemplate;
+  return isEarly ? TOO_EARLY + byte : byte;
+}
+
+export function isTemplateHash(type: number): boolean {
+  return type >= Type.hashTemplateListpack && type <= Type.hashTemplateArrayRef;
 }

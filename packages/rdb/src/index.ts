@@ -11,9 +11,10 @@
  *
  * **Reading.** Supports versions 1 to 15 of Redis and versions 80 and 81 of Valkey 9, with strings, lists, sets, sorted sets,
  * hashes (also with expiring fields), streams with their consumer groups, values of modules (as bytes), and function libraries,
- * in all encodings up to Redis 8.8. Pending entries that were released with XNACK get the consumer `RELEASED_CONSUMER`. Refused
- * by name are: arrays, the hash templates of Redis 8.10, metadata that modules attach to keys, and files that are compressed as
- * a whole. Types that Valkey adds in version 81 are refused by number. Versions 15 and 81 are tested with handmade files only.
+ * in all encodings up to Redis 8.12. Pending entries that were released with XNACK get the consumer `RELEASED_CONSUMER`. Refused
+ * by name are: arrays, Roaring bitmaps, sets with expiring members, rate limiters, path hashes, metadata that modules attach to keys, and files that are compressed as
+ * a whole. A hash with a template is read as a plain hash. `readRdb`, payloads and a reader with `readsNewer` also take later versions.
+ * Versions from 15 and from 81 on are tested with handmade files only.
  * Formats that only release candidates wrote are refused with a reason. If other data follow the file, as in replication,
  * `consumedBytes` is the length of the file and `rest()` returns the bytes behind it.
  *

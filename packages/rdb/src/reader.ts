@@ -16,6 +16,7 @@ import { decodeModuleAux } from './decoding/decode-module.ts';
 import { decodeValue } from './decoding/decode-value.ts';
 import {
   ITEM_PLANS,
+  KEY_PLAN,
   PART_PLANS,
   type PartPlans,
   type Plan,
@@ -26,7 +27,7 @@ import { PlainEntry } from './decoding/plain-entry.ts';
 import { CollectionDecoder, isCollection } from './decoding/visit-value.ts';
 import { RdbError, type RdbErrorCode } from './errors.ts';
 import type { RdbEntry, RdbEvent } from './events.ts';
-import { CHECKSUM_SINCE, NO_EXPIRY, Opcode, Type, typeOfByte } from './format.ts';
+import { CHECKSUM_SINCE, isTemplateHash, NO_EXPIRY, Opcode, Type, typeOfByte } from './format.ts';
 import { type RdbLimits, rdbLimitsOf } from './limits.ts';
 import type { RdbTime } from './value.ts';
 import type { RdbEntryHead, RdbEntryVisitor } from './visitor.ts';
@@ -61,6 +62,8 @@ export interface RdbReaderOptions {
   readonly isSliced?: boolean;
   /** With `isSliced`: does the same for the strings in a value of a module, which then has `longStrings`. */
   readonly slicesModules?: boolean;
+  /** Also takes versions above 15 of Redis and 81 of Valkey, and refuses only the types and opcodes that it lacks. Default false. */
+  readonly readsNewer?: boolean;
 }
 
 const RULES: OptionRules<RdbReaderOptions> = {
@@ -68,6 +71,7 @@ const RULES: OptionRules<RdbReaderOptions> = {
   collections: option.object,
   isSliced: option.flag,
   slicesModules: option.flag,
+  readsNewer: option.flag,
 };
 
 /**
@@ -77,6 +81,9 @@ const RULES: OptionRules<RdbReaderOptions> = {
  * After it has thrown an {@link RdbError}, every further call throws the same error.
  */
 export class RdbReader {
+  /** How many templates, hashes with a template, and marks of BLESS have been read. @internal */
+  newerItems = 0;
+  readonly #readsNewer: boolean;
   readonly #input: ChunkedInput = new ChunkedInput();
   readonly #scanner: ItemScanner;
   readonly #cursor: Cursor;
@@ -115,9 +122,10 @@ export class RdbReader {
     const limits = rdbLimitsOf(options.limits);
     this.#isSliced = options.isSliced ?? false;
     this.#slicesModules = options.slicesModules ?? false;
-    this.#scanner = new ItemScanner(limits, this.#isSliced);
+    this.#readsNewer = options.readsNewer ?? false;
     this.#cursor = new Cursor(limits, new Uint8Array(SCRATCH_BYTES));
     this.#decoder = new CollectionDecoder(this.#cursor);
+    this.#scanner = new ItemScanner(limits, this.#isSliced, this.#decoder.templates);
     this.#plainEntry = new PlainEntry(limits);
     this.#visitor = options.collections ?? null;
   }
@@ -340,13 +348,15 @@ export class RdbReader {
     const type = typeOfByte(first, this.#version);
     const parts = this.#visitor === null ? undefined : PART_PLANS[type];
     const plan = hasNoChecksum ? NO_PLAN : (parts?.head ?? ITEM_PLANS[type]);
-    if (plan === undefined) {
-      const refused = REFUSED.get(type);
-      if (refused !== undefined) this.#fail('UNSUPPORTED_TYPE', `${refused} (byte ${first})`);
-      this.#fail('UNKNOWN_OPCODE', `unknown opcode or type ${first}`);
-    }
-    scanner.start(plan, input.at, 1);
+    if (plan === undefined && !(first < FIRST_OPCODE && REFUSED.has(type))) this.#refuse(first);
+    scanner.start(plan ?? KEY_PLAN, input.at, 1);
     scanner.slicesModule = this.#slicesModules && type === Type.module2;
+  }
+
+  #refuse(first: number, key: Uint8Array | null = null): never {
+    const refused = REFUSED.get(typeOfByte(first, this.#version));
+    if (refused === undefined) this.#fail('UNKNOWN_OPCODE', `unknown opcode or type ${first}`);
+    throw new RdbError('UNSUPPORTED_TYPE', this.consumedBytes, `${refused} (byte ${first})`, key);
   }
 
   /** Decodes a complete item. Returns null if it belongs to the next event. */
@@ -404,7 +414,7 @@ export class RdbReader {
   }
 
   #header(cursor: Cursor): RdbEvent {
-    this.#version = decodeHeader(cursor);
+    this.#version = decodeHeader(cursor, this.#readsNewer);
     return { kind: 'header', version: this.#version };
   }
 
@@ -447,6 +457,13 @@ export class RdbReader {
       case Opcode.frequency:
         this.#frequency = cursor.byte();
         return null;
+      case Opcode.hashTemplate:
+        this.#decoder.templates.define();
+        this.newerItems++;
+        return null;
+      case Opcode.bless:
+        this.newerItems++;
+        return null;
       case Opcode.function2:
         return { kind: 'functionLibrary', code: cursor.readBytes() };
       case Opcode.moduleAux:
@@ -460,6 +477,8 @@ export class RdbReader {
     const type = typeOfByte(first, this.#version);
     cursor.readString();
     const { string: keyBytes, stringStart: keyStart, stringEnd: keyEnd } = cursor;
+    if (ITEM_PLANS[type] === undefined) this.#refuse(first, keyBytes.slice(keyStart, keyEnd));
+    if (isTemplateHash(type)) this.newerItems++;
     cursor.keyBytes = keyBytes;
     cursor.keyStart = keyStart;
     cursor.keyEnd = keyEnd;

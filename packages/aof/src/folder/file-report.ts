@@ -188,7 +188,7 @@ export class RdbPart {
 
   constructor() {
     const collections: RdbEntryVisitor = { ...SKIP_COLLECTIONS, key: () => void this.keyCount++ };
-    this.reader = new RdbReader({ limits: NO_LIMITS, collections });
+    this.reader = new RdbReader({ limits: NO_LIMITS, collections, readsNewer: true });
   }
 
   /** @throws RdbError */

@@ -40,6 +40,7 @@ export class DatasetCheck {
       collections: entries,
       isSliced: true,
       slicesModules: true,
+      readsNewer: true,
     });
   }
 

@@ -174,6 +174,7 @@ export class DatasetLoader {
       collections: this.#entries,
       isSliced: true,
       slicesModules: true,
+      readsNewer: true,
     });
   }
 

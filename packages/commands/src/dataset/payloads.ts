@@ -24,6 +24,7 @@ import { DATASET_LIMITS } from './limits.ts';
 /** A payload ends with its version, in two bytes, and its checksum. */
 const FOOTER_BYTES = 10;
 const CHECKSUM_BYTES = 8;
+const REDIS_7_VERSION_MAX = 12;
 /** The last type of Redis 7.0. */
 const COMMON_TYPE_MAX = RdbType.streamListpacks2;
 
@@ -97,10 +98,19 @@ export class Payloads extends CollectionLoader {
   }
 }
 
+function versionOf(bytes: Uint8Array, end: number): number {
+  return bytes[end - FOOTER_BYTES] | (bytes[end - FOOTER_BYTES + 1] << 8);
+}
+
+/** Whether a payload has a later version than those of Redis 7 and Valkey 9.1. */
+export function isOfNewerServer({ bytes, end }: RdbRange): boolean {
+  const version = versionOf(bytes, end);
+  return version > REDIS_7_VERSION_MAX && version !== rdbVersionOf('valkey9');
+}
+
 /** Whether every make accepts the version and the checksum of the valid payload that ends at `end`. */
 export function hasPortableFooter(bytes: Uint8Array, end: number): boolean {
-  const at = end - FOOTER_BYTES;
-  if ((bytes[at] | (bytes[at + 1] << 8)) > DEFAULT_RDB_VERSION) return false;
+  if (versionOf(bytes, end) > DEFAULT_RDB_VERSION) return false;
   for (let i = end - CHECKSUM_BYTES; i < end; i++) if (bytes[i] !== 0) return true;
   return false;
 }

@@ -10,7 +10,7 @@ import type { Transaction } from '../sessions/transaction.ts';
 import type { Calls } from './call.ts';
 import type { ServerState } from './server-state.ts';
 import { slotFlushesOf } from './slot-flushes.ts';
-import { unknownCommandText } from './unknown-command.ts';
+import { isEvictionHint, unknownCommandText } from './unknown-command.ts';
 
 /** What an error begins with. */
 const MINUS = 0x2d;
@@ -105,6 +105,7 @@ export class PrimaryStream {
   }
 
   #runUnknown(session: Session, args: Arguments): void {
+    if (isEvictionHint(args)) return;
     const { names, ports } = this.#server;
     const table = names.forStreams;
     const flushes = ports.cluster === null ? null : slotFlushesOf(args);

@@ -15,7 +15,7 @@ import type { Calls } from './call.ts';
 import type { LookAhead } from './look-ahead.ts';
 import type { ServerState } from './server-state.ts';
 import { slotFlushesOf } from './slot-flushes.ts';
-import { unknownCommandText } from './unknown-command.ts';
+import { isEvictionHint, unknownCommandText } from './unknown-command.ts';
 
 /**
  * `failed`: the command has answered with an error such as WRONGTYPE, as it would on any server. Loading may continue. `unknown`: this
@@ -142,6 +142,7 @@ export class FileReplay implements Replay {
 
   #knows(command: Command | null, args: Arguments): boolean {
     if (command === null ? slotFlushesOf(args) !== null : command.accepts(args.count)) return true;
+    if (command === null && isEvictionHint(args)) return true;
     this.lastError =
       command === null
         ? unknownCommandText(this.#server.names.forStreams, args)

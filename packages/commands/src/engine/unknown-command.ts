@@ -2,7 +2,7 @@
 
 import type { CommandTable } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1, printedOf } from '../bytes/bytes.ts';
+import { isWord, latin1, printedOf } from '../bytes/bytes.ts';
 
 /** Errors echo at most so many bytes of what the client sent. */
 const ECHO_BYTES_MAX = 128;
@@ -17,6 +17,11 @@ const MISSING_FEATURES: readonly (readonly [names: RegExp, feature: string])[] =
     /^ar(count|del|(del|get)range|m?[gs]et|grep|info|insert|lastitems|len|next|op|ring|scan|seek)$/i,
     'arrays',
   ],
+  [/^s(addex|p?expire(at|time)?|p?ttl|persist)$/i, 'set members that expire'],
+  [/^bit(convert|roarop|rangeintarray)$/i, 'Roaring bitmaps'],
+  [/^ph(m?[gs]et|getall|del)$/i, 'path hashes'],
+  [/^bless$/i, 'keys that are exempt from eviction'],
+  [/^himport$/i, 'hash templates'],
   [/^hotkeys$/i, 'hot key tracking in a node: see PROXY HOTKEYS and CLUSTER SLOT-STATS'],
   [/^(trimslots|cluster migration)$/i, "Redis's atomic migration: see CLUSTER MIGRATESLOTS"],
 ];
@@ -34,6 +39,11 @@ const BUNDLED: readonly (readonly [names: RegExp, extension: string, directive: 
 export function isHttp({ buffer, starts, ends }: Arguments): boolean {
   const [name] = latin1(buffer, starts[0], Math.min(ends[0], starts[0] + 6)).split('\0');
   return /^(post|host:)$/i.test(name);
+}
+
+/** BLESS of Redis 8.12 changes no value. So it is skipped in the stream or the file of another server. */
+export function isEvictionHint(args: Arguments): boolean {
+  return isWord(args, 0, 'BLESS');
 }
 
 function missingFeature(name: string): string | null {

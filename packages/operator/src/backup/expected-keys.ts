@@ -53,7 +53,7 @@ export function* expectedKeys(
       return true;
     },
   };
-  const reader = new RdbReader({ collections });
+  const reader = new RdbReader({ collections, readsNewer: true });
   for (const chunk of chunks) {
     for (let at = 0; at < chunk.length; at += STEP_BYTES) {
       reader.push(chunk.subarray(at, at + STEP_BYTES));

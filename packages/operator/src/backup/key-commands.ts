@@ -76,7 +76,7 @@ export class KeyCommands implements RdbEntryVisitor {
   };
   #keysDone = 0;
   readonly #options: KeyCommandOptions;
-  readonly #reader = new RdbReader({ collections: this });
+  readonly #reader = new RdbReader({ collections: this, readsNewer: true });
   #fullBatches: CommandBatch[] = [];
   #commands: KeyCommand[] = [];
   #batchBytes = 0;

@@ -8,7 +8,7 @@ import {
   RdbReader,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
-import { requirementsOf } from '@slotmesh/rdb/internal';
+import { requirementsOf, searchDataOf } from '@slotmesh/rdb/internal';
 
 /** Push the chunks of a file, and call `end`. */
 export class RdbCensus {
@@ -20,6 +20,8 @@ export class RdbCensus {
   readonly extensions: Set<string> = new Set();
   /** The source code of the function libraries. */
   readonly libraries: Uint8Array[] = [];
+  /** What an import leaves out, such as `the search index "books" and 2 more`. */
+  readonly skipped: Set<string> = new Set();
   readonly #slots: SlotSet;
   readonly #reader: RdbReader;
 
@@ -33,7 +35,7 @@ export class RdbCensus {
         return true;
       },
     };
-    this.#reader = new RdbReader({ collections });
+    this.#reader = new RdbReader({ collections, readsNewer: true });
   }
 
   /** @throws RdbError */
@@ -44,6 +46,8 @@ export class RdbCensus {
       if (event.kind === 'entry' && this.#count(event) && event.value.type === 'module') {
         for (const name of requirementsOf(event.value)) this.extensions.add(name);
       }
+      const searchData = event.kind === 'moduleAux' ? searchDataOf(event) : null;
+      if (searchData !== null) this.skipped.add(searchData);
       if (event.kind === 'functionLibrary') this.libraries.push(Uint8Array.from(event.code));
     }
   }

@@ -31,7 +31,7 @@ class Collector extends ValueDigest {
 /** A batch for each chunk. @throws RdbError */
 export function* fileKeys(chunks: Iterable<Uint8Array>): Generator<FileKey[]> {
   const collector = new Collector();
-  const reader = new RdbReader({ collections: collector, limits: DIGEST_LIMITS });
+  const reader = new RdbReader({ collections: collector, limits: DIGEST_LIMITS, readsNewer: true });
   for (const chunk of chunks) {
     reader.push(chunk);
     for (let event = reader.next(); event !== null; event = reader.next()) {

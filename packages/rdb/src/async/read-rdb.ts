@@ -45,7 +45,7 @@ export async function* readRdb(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | Uint8Array,
   decode: (bytes: Uint8Array) => unknown = decodeText,
 ): AsyncGenerator<RdbKey<unknown>, void, undefined> {
-  const reader = new RdbReader();
+  const reader = new RdbReader({ readsNewer: true });
   for await (const chunk of ArrayBuffer.isView(chunks) ? [chunks] : chunks) {
     reader.push(chunk);
     for (let event = reader.next(); event !== null; event = reader.next()) {

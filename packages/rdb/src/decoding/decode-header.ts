@@ -1,7 +1,8 @@
 // The first bytes of a file: a magic word and the version.
 
 import {
-  isValkeyVersion,
+  DEFAULT_VALKEY_VERSION_MAX,
+  DEFAULT_VERSION_MAX,
   VALKEY_VERSION,
   VALKEY_VERSION_MAX,
   VERSION_MAX,
@@ -18,19 +19,21 @@ const COMPRESSED = [
   ['\x04\x22\x4d\x18', 'LZ4'],
   ['\x28\xb5\x2f\xfd', 'Zstandard'],
   ['\x1f\x8b', 'gzip'],
+  ['VCS', "Valkey's rdbcompression lz4 or zstd"],
 ] as const;
 
 /** Returns the version. @throws RdbError if the file is no RDB file of a supported version */
-export function decodeHeader(cursor: Cursor): number {
+export function decodeHeader(cursor: Cursor, readsNewer: boolean): number {
   const { bytes, at } = cursor;
   const text = String.fromCharCode(...bytes.subarray(at, at + HEADER_BYTES));
   if (text.startsWith(VALKEY_MAGIC)) {
     const digits = text.slice(VALKEY_MAGIC.length);
     const version = Number(digits);
-    if (!/^\d{3}$/.test(digits) || !isValkeyVersion(version)) {
+    const max = readsNewer ? VALKEY_VERSION_MAX : DEFAULT_VALKEY_VERSION_MAX;
+    if (!/^\d{3}$/.test(digits) || version < VALKEY_VERSION || version > max) {
       cursor.fail(
         'UNSUPPORTED_VERSION',
-        `version ${digits} of Valkey is not supported, only ${VALKEY_VERSION} to ${VALKEY_VERSION_MAX}`,
+        `version ${digits} of Valkey is not supported, only ${VALKEY_VERSION} to ${max}`,
       );
     }
     return version;
@@ -47,11 +50,21 @@ export function decodeHeader(cursor: Cursor): number {
     cursor.fail('BAD_MAGIC', 'the file does not begin with REDIS and four digits');
   }
   const version = Number(digits);
-  if (version < VERSION_MIN || version > VERSION_MAX) {
+  const max = readsNewer ? VERSION_MAX : DEFAULT_VERSION_MAX;
+  if (version < VERSION_MIN || version > max) {
     cursor.fail(
       'UNSUPPORTED_VERSION',
-      `version ${version} is not supported, only ${VERSION_MIN} to ${VERSION_MAX}`,
+      `version ${version} is not supported, only ${VERSION_MIN} to ${max}`,
     );
   }
   return version;
+}
+
+/** A valid header, with its version lowered to one that every reader takes. */
+export function lowerHeader(header: Uint8Array): Uint8Array {
+  const text = String.fromCharCode(...header);
+  const max = text.startsWith(MAGIC)
+    ? `${MAGIC}00${DEFAULT_VERSION_MAX}`
+    : `${VALKEY_MAGIC}0${DEFAULT_VALKEY_VERSION_MAX}`;
+  return text > max ? Uint8Array.from(max, (letter) => letter.charCodeAt(0)) : header;
 }

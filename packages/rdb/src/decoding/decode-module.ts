@@ -37,7 +37,7 @@ export function* moduleParts({
   start,
   end,
   longStrings,
-}: RdbModule): Generator<ModuleValue> {
+}: Pick<RdbModule, 'bytes' | 'start' | 'end' | 'longStrings'>): Generator<ModuleValue> {
   const max = Number.POSITIVE_INFINITY;
   const cursor = new Cursor({ stringBytesMax: max, valueBytesMax: max, elementsMax: max });
   cursor.open(bytes, start, end, 0);

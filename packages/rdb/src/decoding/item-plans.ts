@@ -1,6 +1,6 @@
 // The parts of each item, as far as they are needed to find its end. There is one row per opcode and per type.
 
-import { Opcode, Type } from '../format.ts';
+import { OF_VALKEY, Opcode, TOO_EARLY, Type } from '../format.ts';
 
 /** Steps of a plan. A positive number means so many bytes. */
 export const Step = { length: -1, string: -2, textDouble: -3, moduleParts: -4 } as const;
@@ -8,6 +8,8 @@ export const Step = { length: -1, string: -2, textDouble: -3, moduleParts: -4 } 
 /** A count, followed by that many repetitions of a plan. */
 export interface Repeat {
   readonly each: Plan;
+  /** The id of a hash template stands in place of the count. */
+  readonly isByTemplate: boolean;
 }
 
 export type Plan = readonly (number | Repeat)[];
@@ -21,7 +23,7 @@ const INT64 = 8;
 const RAW_ID = 16;
 const ID: Plan = [LENGTH, LENGTH];
 
-const each = (...plan: Plan): Repeat => ({ each: plan });
+const each = (...plan: Plan): Repeat => ({ each: plan, isByTemplate: false });
 
 /**
  * A stream: nodes, length, last id, its history from version 2 on, and groups with pending entries and consumers. Version 5 has ids of
@@ -103,12 +105,16 @@ const VALUES: readonly (readonly [type: number, plan: Plan])[] = [
   [Type.hashListpackEx, [INT64, STRING]],
   [Type.streamListpacks4, stream(4)],
   [Type.streamListpacks5, stream(5)],
+  [Type.hashTemplateListpackRef, [STRING]],
+  [Type.hashTemplateArrayRef, [{ each: [STRING], isByTemplate: true }]],
   [Type.valkeyHash, [each(STRING, STRING, INT64)]],
 ];
 
 /** The plan behind each opcode. That of the end depends on the version. */
 const OPCODES: readonly (readonly [opcode: number, plan: Plan])[] = [
   [Opcode.slotImport, [STRING, each(LENGTH, LENGTH)]],
+  [Opcode.bless, []],
+  [Opcode.hashTemplate, [LENGTH, each(STRING)]],
   [Opcode.slotInfo, [LENGTH, LENGTH, LENGTH]],
   [Opcode.function2, [STRING]],
   [Opcode.moduleAux, [LENGTH, LENGTH, LENGTH, Step.moduleParts]],
@@ -155,7 +161,11 @@ export function byType<T>(rows: readonly (readonly [number, T])[]): readonly (T 
   return table;
 }
 
-const TEMPLATE_HASH = 'a hash with a template of Redis 8.10 is not supported';
+/** A value that is refused is read up to its key, so that the error can name it. */
+export const KEY_PLAN: Plan = [STRING];
+
+const TEMPLATE_OF_PAYLOAD = 'a hash with its own template, which only payloads have';
+const EXPIRING_MEMBERS = 'a set with expiring members of Redis 8.12 is not supported';
 
 /** Known first bytes that are not supported, with the reason. */
 export const REFUSED: ReadonlyMap<number, string> = new Map([
@@ -163,11 +173,17 @@ export const REFUSED: ReadonlyMap<number, string> = new Map([
   [Type.hashMetadataPreGa, 'a hash in the format of a release candidate of Redis 7.4'],
   [Type.hashListpackExPreGa, 'a hash in the format of a release candidate of Redis 7.4'],
   [Type.array, 'an array of Redis 8.8 is not supported'],
-  [Type.hashTemplateListpack, TEMPLATE_HASH],
-  [Type.hashTemplateListpackRef, TEMPLATE_HASH],
-  [Type.hashTemplateArray, TEMPLATE_HASH],
-  [Type.hashTemplateArrayRef, TEMPLATE_HASH],
-  [Opcode.hashTemplate, 'templates for hashes of Redis 8.10 are not supported'],
+  [Type.hashTemplateListpack, TEMPLATE_OF_PAYLOAD],
+  [Type.hashTemplateArray, TEMPLATE_OF_PAYLOAD],
+  ...[29, 30, 31, 32, Opcode.hashTemplate].map(
+    (byte) => [TOO_EARLY + byte, 'a hash template in a version that has none'] as const,
+  ),
+  [33, 'a Roaring bitmap of Redis 8.12 is not supported'],
+  [34, EXPIRING_MEMBERS],
+  [35, EXPIRING_MEMBERS],
+  [36, 'a GCRA rate limiter of Redis is not supported'],
+  [OF_VALKEY + 23, 'a path hash of Valkey 9.2 is not supported'],
+  [OF_VALKEY + 242, 'commands inside a snapshot of Valkey 9.2 without a fork are not supported'],
   [Opcode.keyMetadata, 'metadata that a module has attached to a key are not supported'],
   [Opcode.functionPreGa, 'a function in the format of a release candidate of Redis 7.0'],
 ]);

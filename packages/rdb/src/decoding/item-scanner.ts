@@ -6,6 +6,7 @@ import { ModulePart, StringEncoding } from '../format.ts';
 import type { RdbLimits } from '../limits.ts';
 import { LONG_STRING_BYTES, type StringHead } from './arriving-string.ts';
 import { lzfProblem } from './cursor.ts';
+import type { HashTemplates } from './hash-templates.ts';
 import { type Plan, Step } from './item-plans.ts';
 
 /** The plans of the parts of a module's value, by opcode. */
@@ -34,6 +35,7 @@ export class ItemScanner {
   /** Stops also at the long strings of a module. */
   slicesModule = false;
   readonly #limits: RdbLimits;
+  readonly #templates: HashTemplates;
   readonly #stopsAtLongStrings: boolean;
   /** The item is a value of a module, which is returned with all its bytes. */
   #isModule = false;
@@ -47,7 +49,8 @@ export class ItemScanner {
   /** The result of `#length`. If it is negative, the encoding of a string. */
   #value = 0;
 
-  constructor(limits: RdbLimits, stopsAtLongStrings: boolean) {
+  constructor(limits: RdbLimits, stopsAtLongStrings: boolean, templates: HashTemplates) {
+    this.#templates = templates;
     this.#stopsAtLongStrings = stopsAtLongStrings;
     this.#limits = limits;
   }
@@ -94,6 +97,7 @@ export class ItemScanner {
       }
       const next = this.#length(bytes, this.at, end);
       if (next === CUT) return false;
+      if (step.isByTemplate) this.#value = this.#templates.countOf(this.#value);
       const count = this.#count();
       this.at = next;
       this.#index = index + 1;

@@ -22,6 +22,7 @@ import type { RdbCollectionType, RdbCollectionVisitor, RdbRange } from '../visit
 import { LONG_STRING_BYTES } from './arriving-string.ts';
 import type { Cursor } from './cursor.ts';
 import { StreamDecoder } from './decode-stream.ts';
+import { HashTemplates } from './hash-templates.ts';
 import { byType, type Plan, type StreamVersion } from './item-plans.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -68,6 +69,10 @@ const COLLECTIONS = byType<readonly [type: RdbCollectionType, isPacked: boolean]
   [Type.hashListpackEx, ['hash', true]],
   [Type.hashMetadata, ['hash', false]],
   [Type.valkeyHash, ['hash', false]],
+  [Type.hashTemplateListpack, ['hash', true]],
+  [Type.hashTemplateListpackRef, ['hash', true]],
+  [Type.hashTemplateArray, ['hash', false]],
+  [Type.hashTemplateArrayRef, ['hash', false]],
   [Type.streamListpacks, ['stream', false]],
   [Type.streamListpacks2, ['stream', false]],
   [Type.streamListpacks3, ['stream', false]],
@@ -96,6 +101,7 @@ export class CollectionDecoder {
   readonly #second: Range = new Range();
   #visitor!: RdbCollectionVisitor;
   #type = 0;
+  #templates: HashTemplates | null = null;
   /** The earliest expiry of the fields of a hash: others are stored as the difference. */
   #soonestMs = 0;
   /** The rest of a long packed string, and the rest of what follows the nodes of a stream. */
@@ -105,6 +111,11 @@ export class CollectionDecoder {
   constructor(cursor: Cursor) {
     this.#cursor = cursor;
     this.#stream = new StreamDecoder(cursor, this.#check);
+  }
+
+  get templates(): HashTemplates {
+    this.#templates ??= new HashTemplates(this.#cursor);
+    return this.#templates;
   }
 
   /** Decodes a whole collection. Returns false if it has no elements. */
@@ -132,7 +143,8 @@ export class CollectionDecoder {
     if (collection === 'stream') this.#stream.begin(visitor);
     visitor.begin(collection);
     if (isPacked) return 1;
-    const count = cursor.readLength();
+    let count = type === Type.hashTemplateArray ? this.templates.openInline() : cursor.readLength();
+    if (type === Type.hashTemplateArrayRef) count = this.templates.open(count);
     if (collection === 'hash' && count > 0) visitor.expectFields?.(count);
     return count;
   }
@@ -180,6 +192,18 @@ export class CollectionDecoder {
       case Type.valkeyHash:
         this.#expiringField();
         return;
+      case Type.hashTemplateArray:
+      case Type.hashTemplateArrayRef:
+        this.#first.whole(this.templates.nextName());
+        this.#field(this.#first, this.#readTo(this.#second), NO_EXPIRY);
+        return;
+      case Type.hashTemplateListpack:
+      case Type.hashTemplateListpackRef: {
+        const count = this.#type === Type.hashTemplateListpack ? this.templates.openInline() : null;
+        cursor.readString();
+        this.#unpack(this.#withNames(readListpack(cursor), count));
+        return;
+      }
       case Type.listQuicklist2:
         this.#quicklistNode();
         return;
@@ -283,6 +307,17 @@ export class CollectionDecoder {
       default:
         this.#unpack(readZiplist(cursor));
     }
+  }
+
+  /** Puts its name in front of each value. The first element is the template's id, which means nothing if the names were inline. */
+  *#withNames(values: Generator<Uint8Array>, inlineCount: number | null): Generator<Uint8Array> {
+    const id: Uint8Array = values.next().value ?? this.#bad('a hash names no template');
+    const count = inlineCount ?? this.templates.open(parseScore(id, 0, id.length));
+    for (let left = count; left > 0; left--) {
+      yield this.templates.nextName();
+      yield values.next().value ?? this.#bad(NO_VALUE);
+    }
+    if (!values.next().done) this.#bad('a value has no field');
   }
 
   get #isLong(): boolean {

@@ -17,5 +17,6 @@ export {
   versionedName,
   versionedNames,
 } from '../decoding/extension-names.ts';
+export { searchDataOf } from '../decoding/search-data.ts';
 export { RdbExcerpts } from '../excerpt.ts';
 export { ModulePart } from '../format.ts';

@@ -75,7 +75,7 @@ const COMMANDS: readonly TestCommand[] = [
   ['RESTORE', 'k', '0', 'short', 'REPLACE'],
   ['RESTORE', 'k', '0', 'not a payload at all', 'REPLACE'],
   ['RESTORE', 'k', '0', BAD_CHECKSUM, 'REPLACE'],
-  ['RESTORE', 'k', '0', payloadOf([0, 1, 0x61], 79), 'REPLACE'],
+  ['RESTORE', 'k', '0', payloadOf([0, 1, 0x61], 90), 'REPLACE'],
   ['RESTORE', 'k', '0', payloadOf([0, 1, 0x61], 6), 'REPLACE'],
   ['RESTORE', 'k', '0', payloadOf([]), 'REPLACE'],
   ['RESTORE', 'k', '0', payloadOf([99, 1, 0x61]), 'REPLACE'],

@@ -8,8 +8,9 @@ import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { exactTime } from '../../data/expiry-time.ts';
 import { deleteKey, findForRead, findForWrite, propagateDeletion } from '../../data/lookup.ts';
+import { shownKey } from '../../dataset/errors.ts';
 import { payloadErrorOf } from '../../dataset/payload-errors.ts';
-import { isPortable } from '../../dataset/payloads.ts';
+import { isOfNewerServer, isPortable } from '../../dataset/payloads.ts';
 import type { FamilyHandlers } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { refuseAsNode } from '../../engine/node-commands.ts';
@@ -60,7 +61,7 @@ function restoreCommand(context: CommandContext, args: Arguments, reply: ReplyWr
     return;
   }
   const payload = rangeOf(args, 3);
-  if (!loadPayload(context, payload)) return;
+  if (!loadPayload(context, args, payload)) return;
   const { payloads } = context.server;
   const { database, slot, nowMs } = context;
   const expireAtMs = expiryOf(ttlMs, options.isAbsolute, nowMs);
@@ -151,7 +152,7 @@ function optionsOf(context: CommandContext, args: Arguments): RestoreOptions | n
 }
 
 /** False: the client has got the error. */
-function loadPayload(context: CommandContext, payload: RdbRange): boolean {
+function loadPayload(context: CommandContext, args: Arguments, payload: RdbRange): boolean {
   const { payloads, dataset, replication } = context.server;
   try {
     // Redis 8 leaves the checksum out of the payloads of its atomic migration, which the replicas of the target get as well.
@@ -162,7 +163,11 @@ function loadPayload(context: CommandContext, payload: RdbRange): boolean {
     } else context.error(payloads.lack === null ? BAD_DATA : `${BAD_DATA}: ${payloads.lack}`);
   } catch (thrown) {
     if (!(thrown instanceof RdbError)) throw thrown;
-    context.error(payloadErrorOf(thrown, BAD_DATA));
+    const lacksType = thrown.code === 'UNSUPPORTED_TYPE' || thrown.code === 'UNKNOWN_OPCODE';
+    if (lacksType && isOfNewerServer(payload)) {
+      const key = shownKey(args.buffer.subarray(args.starts[1], args.ends[1]));
+      context.error(`${BAD_DATA}: ${thrown.reason} (key ${key})`);
+    } else context.error(payloadErrorOf(thrown, BAD_DATA));
   }
   return false;
 }

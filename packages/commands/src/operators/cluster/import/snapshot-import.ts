@@ -1,10 +1,11 @@
 // Hot path (per key of an import); bench in apps/cluster/bench/import.bench.ts. Loads the RDB file of a source into a primary that is running.
 // Replicas and the append-only file get the keys of each chunk as a small RDB file. It stands alone, so they may begin a copy of their own at any time.
 
+import { BufferCell } from '@slotmesh/collections';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { ValueKind } from '@slotmesh/keyspace';
 import { type RdbEntryHead, RdbError, type RdbEvent, RdbReader } from '@slotmesh/rdb';
-import { RdbExcerpts } from '@slotmesh/rdb/internal';
+import { RdbExcerpts, searchDataOf } from '@slotmesh/rdb/internal';
 import { latin1 } from '../../../bytes/bytes.ts';
 import { CommandBuffer } from '../../../bytes/command-buffer.ts';
 import { DATABASE_FULL } from '../../../data/errors.ts';
@@ -27,6 +28,8 @@ export class SnapshotImport implements ImportTransfer {
   readonly #reader: RdbReader;
   readonly #excerpts: RdbExcerpts | null;
   #latestSlot = 0;
+  /** The reader's count at the last entry. */
+  #newerItems = 0;
 
   /** Keys of other slots are left out. `propagates` is false for an excerpt, whose own command is propagated. */
   constructor(server: ServerState, slots: SlotSet, { propagates }: { propagates: boolean }) {
@@ -42,6 +45,7 @@ export class SnapshotImport implements ImportTransfer {
       limits: DATASET_LIMITS,
       collections: this.#entries,
       isSliced: true,
+      readsNewer: true,
     });
   }
 
@@ -78,7 +82,10 @@ export class SnapshotImport implements ImportTransfer {
     if (event.kind === 'aux' && latin1(event.name) === 'repl-stream-db') {
       this.streamDatabase = Number(/^\d{1,9}$/.exec(latin1(event.value))?.[0] ?? 0);
     }
-    if (event.kind === 'moduleAux') refuseModuleData(event);
+    if (event.kind === 'moduleAux') {
+      if (searchDataOf(event) === null) refuseModuleData(event);
+      this.#excerpts?.skip(this.#reader.entryEnd);
+    }
     if (event.kind === 'slotImport') throw failure('slots were moving to the source');
     if (event.kind !== 'entry') return;
     const { value } = event;
@@ -103,6 +110,8 @@ export class SnapshotImport implements ImportTransfer {
     const { keyBytes, keyStart, keyEnd, expireAtMs } = head;
     const { databases, types, feed, moves, availability } = this.#server;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
+    const isNewer = this.#newerItems !== this.#reader.newerItems;
+    this.#newerItems = this.#reader.newerItems;
     if (!this.#slots.has(slot)) {
       this.#excerpts?.skip(this.#reader.entryEnd);
       return false;
@@ -117,15 +126,23 @@ export class SnapshotImport implements ImportTransfer {
       database.presizeSlot?.(slot, database.countInSlot(this.#latestSlot));
     }
     this.#latestSlot = slot;
+    const payload = isNewer && feed.isActive ? this.#dump(kind, bytes, start, end) : null;
     if (kind === ValueKind.string) {
       database.setValue(slot, keyBytes, keyStart, keyEnd, bytes, start, end, expireAtMs);
     } else {
       database.setCollection(slot, keyBytes, keyStart, keyEnd, kind, bytes, start, end, expireAtMs);
       this.#entries.release();
     }
-    if (feed.isActive) this.#excerpts?.keep(this.#reader.entryEnd, head.database);
+    if (payload !== null) this.#excerpts?.replace(this.#reader.entryEnd, head, payload);
+    else if (feed.isActive) this.#excerpts?.keep(this.#reader.entryEnd, head.database);
     else this.#excerpts?.skip(this.#reader.entryEnd);
     return true;
+  }
+
+  #dump(kind: ValueKind, bytes: Uint8Array, start: number, end: number): Uint8Array {
+    const value = new BufferCell();
+    value.show(bytes, start, end);
+    return this.#server.payloads.dump(kind, value);
   }
 
   #propagate(): void {

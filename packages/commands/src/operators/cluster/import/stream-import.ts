@@ -16,11 +16,12 @@ import { CommandBuffer } from '../../../bytes/command-buffer.ts';
 import { shownKey } from '../../../dataset/errors.ts';
 import type { CommandContext } from '../../../engine/context.ts';
 import { slotFlushesOf } from '../../../engine/slot-flushes.ts';
-import { unknownCommandText } from '../../../engine/unknown-command.ts';
+import { isEvictionHint, unknownCommandText } from '../../../engine/unknown-command.ts';
 import type { ImportTransfer } from '../../../services/import-state.ts';
 import { targetDatabase } from '../../../services/named-databases.ts';
 import { innerSession } from '../../../sessions/inner-session.ts';
 import { failure, wrongPosition } from './errors.ts';
+import { isIndexDefinition } from './search-commands.ts';
 
 /** The source has accepted these commands, so the limits for clients do not apply. */
 const LIMITS = {
@@ -126,6 +127,7 @@ export class StreamImport implements ImportTransfer {
     if (command === null && slotFlushesOf(args) !== null) {
       throw wrongPosition('the source has emptied slots');
     }
+    if (command === null && (isEvictionHint(args) || isIndexDefinition(args))) return;
     if (command === null) throw failure(unknownCommandText(table, args));
     const { fullName, flags } = command;
     if (!command.accepts(args.count) || (flags & CommandFlag.script) !== 0) {
