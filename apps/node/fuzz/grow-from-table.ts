@@ -19,11 +19,11 @@ const LEFT_OUT = new Set(
   ).split(' '),
 );
 
-/** Commands and options that Valkey does not have. The tests of `commands` compare them with Redis 8. */
+/** Commands and options that Valkey does not have. The tests of `commands` cover them. */
 const ONLY_IN_REDIS = new Set(
   (
     'delex digest increx xdelex xackdel xnack xcfgset xidmprecord ' +
-    'IFNE IFDEQ IFDNE DIFF DIFF1 ANDOR ONE KEEPREF DELREF ACKED IDMP IDMPAUTO CLAIM'
+    'IFNE IFDEQ IFDNE DIFF DIFF1 ANDOR ONE KEEPREF DELREF ACKED IDMP IDMPAUTO CLAIM MAXCOUNT MAXSIZE'
   ).split(' '),
 );
 

@@ -41,6 +41,8 @@ export function drawClients(options: SimulationOptions, dice: Dice): ClientSetti
       scripts: dice.fraction() * 0.6,
       slowScripts: dice.chance(0.3) ? dice.logarithmic(0.02, 0.1) : 0,
       slowMsMax: 0.6 * options.cluster.nodeTimeoutMs,
+      sendsNewer:
+        options.configured === true && stream(options.seed, 'configuration/newer').chance(0.5),
       ...options.applications,
       without: [...drawRenamed(options), ...(options.applications?.without ?? [])],
     },

@@ -52,6 +52,8 @@ export interface ApplicationSetting {
   readonly slowScripts: number;
   /** Names of commands that are not sent. */
   readonly without?: readonly string[];
+  /** Whether the commands and options of Redis 8.10 and later are sent too. */
+  readonly sendsNewer?: boolean;
 }
 
 /** How nodes replicate. */

@@ -19,6 +19,11 @@ const KEYS_AND_IDS = block(
   { token: 'STREAMS' },
 );
 
+const REPLY_LIMITS = [
+  arg('maxcount', 'integer', { token: 'MAXCOUNT', since: '8.10.0', flags: 'optional' }),
+  arg('maxsize', 'integer', { token: 'MAXSIZE', since: '8.10.0', flags: 'optional' }),
+];
+
 export const STREAMS = [
   {
     name: 'xack',
@@ -294,6 +299,7 @@ export const STREAMS = [
     complexity: 'O(N), N entries in the reply',
     arguments: [
       arg('count', 'integer', { token: 'COUNT', flags: 'optional' }),
+      ...REPLY_LIMITS,
       arg('milliseconds', 'integer', { token: 'BLOCK', flags: 'optional' }),
       KEYS_AND_IDS,
     ],
@@ -310,6 +316,7 @@ export const STREAMS = [
     arguments: [
       block('group_consumer', [arg('group'), arg('consumer')], { token: 'GROUP' }),
       arg('count', 'integer', { token: 'COUNT', flags: 'optional' }),
+      ...REPLY_LIMITS,
       arg('milliseconds', 'integer', { token: 'BLOCK', flags: 'optional' }),
       arg('min-idle-time', 'integer', { token: 'CLAIM', since: '8.4.0', flags: 'optional' }),
       token('noack', 'NOACK', { flags: 'optional' }),

@@ -344,6 +344,10 @@ export const STRINGS = [
     complexity: 'O(1)',
     arguments: [
       key('key'),
+      oneOf('condition', [token('nx', 'NX'), token('xx', 'XX')], {
+        since: '9.2.0',
+        flags: 'optional',
+      }),
       oneOf(
         'increment',
         [

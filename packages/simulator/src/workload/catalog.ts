@@ -33,6 +33,11 @@ export const DATA_COMMANDS: readonly Command[] = TABLE.all
   })
   .concat(EXTENSION_COMMANDS);
 
+/** Commands and options of Redis 8.10, Redis 8.12 and Valkey 9.2. Only some runs send them, so that the other seeds keep their course. */
+export function isNewer({ since = '' }: { readonly since?: string }): boolean {
+  return /^(8\.1[02]|9\.2)\./.test(since);
+}
+
 export type Group = CommandGroup | (typeof EXTENSION_TYPES)[number];
 
 export function groupOf({ facts }: Command): Group {

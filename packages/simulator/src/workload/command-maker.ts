@@ -2,7 +2,7 @@
 // that is only valid with certain values (`values.ts`): a test finds commands that never succeed.
 
 import type { ArgumentSpec, Command } from '@slotmesh/command-table';
-import { groupOf } from './catalog.ts';
+import { groupOf, isNewer } from './catalog.ts';
 import { drawFromTemplate } from './extension-commands.ts';
 import { canBlock, type Step } from './operation.ts';
 import type { DatabaseKeys } from './slot-keys.ts';
@@ -20,15 +20,20 @@ const ALL_MEMBERS = '1000';
 const DRAWS_MAX = 20;
 
 /** The number of its arguments is right. Their values may cause an error. */
-export function makeCommand(command: Command, slotKeys: DatabaseKeys, values: Values): Step {
+export function makeCommand(
+  command: Command,
+  slotKeys: DatabaseKeys,
+  values: Values,
+  sendsNewer = true,
+): Step {
   for (let i = 0; i < DRAWS_MAX; i++) {
-    const step = draw(command, slotKeys, values);
+    const step = draw(command, slotKeys, values, sendsNewer);
     if (command.accepts(step.words.length)) return step;
   }
   throw new RangeError(`the arguments of ${command.fullName} do not match its arity`);
 }
 
-function draw(command: Command, slotKeys: DatabaseKeys, values: Values): Step {
+function draw(command: Command, slotKeys: DatabaseKeys, values: Values, sendsNewer: boolean): Step {
   const { dice } = values;
   const drawKey = (): string => {
     const isAny = dice.chance(OTHER_TYPE_CHANCE);
@@ -49,6 +54,7 @@ function draw(command: Command, slotKeys: DatabaseKeys, values: Values): Step {
 
   const add = (spec: ArgumentSpec): void => {
     const { type, name, token, flags = '', arguments: parts = [] } = spec;
+    if (!sendsNewer && isNewer(spec)) return;
     if (flags.includes('optional') && !isWanted(spec)) return;
     for (let i = 0; i < (flags.includes('multiple') ? repeats : 1); i++) {
       if (token !== undefined && (i === 0 || flags.includes('multiple_token'))) words.push(token);

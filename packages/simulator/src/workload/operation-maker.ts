@@ -4,7 +4,14 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { ApplicationSetting } from '../options.ts';
 import type { Dice } from '../random.ts';
-import { commandNamed, DATA_COMMANDS, type Group, groupOf, isTypeless } from './catalog.ts';
+import {
+  commandNamed,
+  DATA_COMMANDS,
+  type Group,
+  groupOf,
+  isNewer,
+  isTypeless,
+} from './catalog.ts';
 import { makeCommand } from './command-maker.ts';
 import { type Call, canBlock, isWrite, type Operation, type Step } from './operation.ts';
 import { type Declaration, NAME_PREFIX, SOURCES, scriptWords, workWords } from './scripts.ts';
@@ -38,9 +45,12 @@ function weightOf(command: Command): number {
   return (command.flags & CommandFlag.denyOom) === 0 ? 1 : 3;
 }
 
-function weighted({ without = [] }: Mix, isMeant: (group: Group) => boolean): Command[] {
+function weighted(
+  { without = [], sendsNewer }: Mix,
+  isMeant: (group: Group) => boolean,
+): Command[] {
   return DATA_COMMANDS.filter((one) => isMeant(groupOf(one))).flatMap((command) => {
-    if (without.includes(command.fullName)) return [];
+    if (without.includes(command.fullName) || (!sendsNewer && isNewer(command.facts))) return [];
     return Array.from({ length: weightOf(command) }, () => command);
   });
 }
@@ -68,11 +78,12 @@ export class OperationMaker {
   }
 
   #step(keys: DatabaseKeys, refusedFlags = 0): Step {
-    const { dice, values } = this.#parts;
+    const { dice, values, mix } = this.#parts;
     while (true) {
       const pool = dice.chance(TYPELESS_CHANCE) ? this.#typeless : dice.pick(this.#byType);
       const command = dice.pick(pool);
-      if ((command.flags & refusedFlags) === 0) return makeCommand(command, keys, values);
+      if ((command.flags & refusedFlags) === 0)
+        return makeCommand(command, keys, values, mix.sendsNewer ?? false);
     }
   }
 

@@ -50,6 +50,11 @@ export class OpenArray implements ElementWriter {
     return this;
   }
 
+  /** Of the elements that have not been moved on. */
+  get sizeBytes(): number {
+    return this.#piecesLength + this.#end;
+  }
+
   /** Writes the complete array. */
   end(reply: ReplyWriter): void {
     reply.array(this.length);

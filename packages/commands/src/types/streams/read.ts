@@ -15,7 +15,7 @@ import { addId, idAt, replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
 import { type GroupArguments, propagateClaim, propagateLastId } from './propagate-group.ts';
 import { countRead } from './read-counter.ts';
-import { addClaimedEntry, addEntry, addRange } from './reply-entries.ts';
+import { addClaimedEntry, addEntry } from './reply-entries.ts';
 
 const NEW_ENTRIES = 0x3e;
 const LATEST = 0x24;
@@ -33,6 +33,11 @@ class ReadOptions implements GroupArguments {
   count = 0;
   /** Entries per stream, 0 = all. */
   entries = 0;
+  /** MAXCOUNT and MAXSIZE, for all streams together; 0 = no limit. The entry that reaches the size is still sent. */
+  totalMax = 0;
+  sizeBytesMax = 0;
+  /** Entries of the streams that are complete. */
+  total = 0;
   /** When the client stops waiting. Null: it does not wait. */
   deadlineMs: number | null = null;
   /** Where the name of the group stands, and behind it that of the consumer. 0 = XREAD. */
@@ -76,6 +81,7 @@ function read(context: DataContext, args: Arguments, reply: ReplyWriter): void {
     OPTIONS.key = i;
     if (OPTIONS.group === 0) readEntries(context, args, reply);
     else readAsGroup(context, args, reply);
+    if (OPTIONS.total > 0 && isReplyFull(0)) break;
   }
   if (STREAMS.length > 0) {
     if (reply.protocol === 3) reply.map(STREAMS.length);
@@ -148,6 +154,23 @@ function addKey(args: Arguments, protocol: 2 | 3): void {
   STREAMS.length++;
 }
 
+function isReplyFull(openEntries: number): boolean {
+  const { total, totalMax, sizeBytesMax } = OPTIONS;
+  if (total + openEntries === totalMax) return true;
+  return sizeBytesMax > 0 && STREAMS.sizeBytes + ENTRIES.sizeBytes >= sizeBytesMax;
+}
+
+/** Whether another entry of the open stream may follow. */
+function hasRoom(): boolean {
+  const { length } = ENTRIES;
+  return length === 0 || (length !== OPTIONS.entries && !isReplyFull(length));
+}
+
+function endEntries(): void {
+  OPTIONS.total += ENTRIES.length;
+  ENTRIES.endWithin(STREAMS);
+}
+
 /** XREAD of the open stream. Adds nothing if there are no entries for the client. */
 function readEntries(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const id = OPTIONS.key + OPTIONS.count;
@@ -158,8 +181,11 @@ function readEntries(context: DataContext, args: Arguments, reply: ReplyWriter):
     FIRST.copy(streams.entry.id);
   } else if (!idAt(context, args, id, FIRST) || !FIRST.increment() || !streams.seek(FIRST)) return;
   addKey(args, reply.protocol);
-  addRange(ENTRIES.begin(reply), streams, FIRST, LAST, OPTIONS.entries);
-  ENTRIES.endWithin(STREAMS);
+  ENTRIES.begin(reply);
+  for (let more = streams.seek(FIRST); more; more = hasRoom() && streams.next()) {
+    addEntry(ENTRIES, streams);
+  }
+  endEntries();
 }
 
 /** XREADGROUP of the open stream. */
@@ -173,16 +199,15 @@ function readAsGroup(context: DataContext, args: Arguments, reply: ReplyWriter):
   if (isNew) FIRST.copy(streams.groups.lastId);
   const hasNext = FIRST.increment();
   const idle = isNew ? idleEntries(context, streams) : NO_ENTRIES;
-  const isFull = idle.length > 0 && idle.length === OPTIONS.entries;
-  const hasNew = isNew && hasNext && !isFull && streams.seek(FIRST);
+  const hasNew = isNew && hasNext && streams.seek(FIRST);
   useConsumer(context, OPTIONS, idle.length > 0 || (hasNew && OPTIONS.isAcknowledged));
   if (hasNew || !isNew || idle.length > 0) {
     addKey(args, reply.protocol);
     ENTRIES.begin(reply);
     if (idle.length > 0) claim(context, streams, idle);
-    if (hasNew) deliver(context, streams);
+    if (hasNew && hasRoom()) deliver(context, streams);
     else if (!isNew) repeat(context, streams);
-    ENTRIES.endWithin(STREAMS);
+    endEntries();
   }
   saveStream(context, args, key);
 }
@@ -194,7 +219,7 @@ function idleEntries({ nowMs }: DataContext, streams: Streams): IdleEntries {
   const { entries, nextDeliveredAtMs } = findIdleEntries(
     streams,
     nowMs - minIdleMs,
-    OPTIONS.entries,
+    OPTIONS.entries || OPTIONS.totalMax,
   );
   // Another consumer may get an entry right after this command.
   OPTIONS.claimableAtMs = Math.min(
@@ -208,7 +233,7 @@ function idleEntries({ nowMs }: DataContext, streams: Streams): IdleEntries {
 function claim(context: DataContext, streams: Streams, idle: IdleEntries): void {
   const { groups } = streams;
   const id = new StreamId();
-  for (let i = 0; i < idle.length; i++) {
+  for (let i = 0; i < idle.length && hasRoom(); i++) {
     const deliveredAtMs = idle.read(i, id);
     groups.findPending(id);
     const { deliveryCount } = groups;
@@ -222,7 +247,7 @@ function claim(context: DataContext, streams: Streams, idle: IdleEntries): void 
 
 /** Answers with entries that the group has not read, from the current one on. */
 function deliver(context: DataContext, streams: Streams): void {
-  const { isAcknowledged, entries, minIdleMs } = OPTIONS;
+  const { isAcknowledged, minIdleMs } = OPTIONS;
   const { groups, entry } = streams;
   const { consumer } = groups;
   groups.change();
@@ -235,13 +260,12 @@ function deliver(context: DataContext, streams: Streams): void {
       groups.setPending(entry.id, consumer, context.nowMs, 1);
       propagateClaim(context, OPTIONS, entry.id);
     }
-  } while (ENTRIES.length !== entries && streams.next());
+  } while (hasRoom() && streams.next());
   propagateLastId(context, OPTIONS);
 }
 
 /** Answers with entries that the consumer has got before and has not acknowledged, from {@link FIRST} on. */
 function repeat(context: DataContext, streams: Streams): void {
-  const { entries } = OPTIONS;
   const { groups } = streams;
   const { consumer, pendingId } = groups;
   while (groups.seekOwned(consumer, FIRST)) {
@@ -256,7 +280,7 @@ function repeat(context: DataContext, streams: Streams): void {
       ENTRIES.nullArray();
       ENTRIES.length++;
     }
-    if (ENTRIES.length === entries || !FIRST.increment()) break;
+    if (!hasRoom() || !FIRST.increment()) break;
   }
 }
 
@@ -268,6 +292,7 @@ function readOptions(context: DataContext, args: Arguments, isGroup: boolean): b
   options.args = args;
   options.first = 0;
   options.entries = 0;
+  options.total = options.totalMax = options.sizeBytesMax = 0;
   options.deadlineMs = null;
   options.group = 0;
   options.isAcknowledged = true;
@@ -310,6 +335,12 @@ function readOptions(context: DataContext, args: Arguments, isGroup: boolean): b
         return false;
       }
       options.minIdleMs = Number(value);
+    } else if (more > 0 && isWord(args, i, 'MAXCOUNT')) {
+      options.totalMax = limitAt(context, args, ++i, 'MAXCOUNT');
+      if (options.totalMax === 0) return false;
+    } else if (more > 0 && isWord(args, i, 'MAXSIZE')) {
+      options.sizeBytesMax = limitAt(context, args, ++i, 'MAXSIZE');
+      if (options.sizeBytesMax === 0) return false;
     } else if (isWord(args, i, 'NOACK')) {
       if (!isGroup) return refuseOption(context, 'NOACK');
       options.isAcknowledged = false;
@@ -318,8 +349,18 @@ function readOptions(context: DataContext, args: Arguments, isGroup: boolean): b
   if (options.first === 0) context.error(SYNTAX_ERROR);
   else if (isGroup && options.group === 0) {
     context.error('ERR Missing GROUP option for XREADGROUP');
+  } else if (options.totalMax > 0 && options.totalMax < options.entries) {
+    context.error('ERR MAXCOUNT must be greater than or equal to COUNT');
   } else return true;
   return false;
+}
+
+/** 0: the client has got an error. */
+function limitAt(context: DataContext, args: Arguments, i: number, option: string): number {
+  const value = integerOf(args, i);
+  if (value !== null && value > 0) return Number(value);
+  context.error(value === null ? NOT_AN_INTEGER : `ERR ${option} must be a positive integer`);
+  return 0;
 }
 
 function refuseOption(context: DataContext, option: string): false {

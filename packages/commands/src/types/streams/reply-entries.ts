@@ -37,7 +37,7 @@ export function replyWithEntry(reply: ReplyWriter, streams: Streams): void {
 }
 
 /** Adds the entries between two ids to an array, at most `count` (0 = all). */
-export function addRange(
+function addRange(
   elements: OpenArray,
   streams: Streams,
   first: StreamId,

@@ -1,4 +1,4 @@
-// INCREX of Redis 8.8: an increment within bounds that can also set the expiry, as rate limiters need it.
+// INCREX of Redis 8.8: an increment within bounds that can also set the expiry, as rate limiters need it. NX and XX are those of Valkey 9.2.
 
 import { type ExpiryTime, NO_EXPIRY } from '@slotmesh/keyspace';
 import { type Arguments, type ReplyWriter, writeLatin1 } from '@slotmesh/resp';
@@ -80,6 +80,8 @@ class IncrementOptions {
   expireAtMs: ExpiryTime | null = null;
   /** ENX: the expiry is only for a key that has none. */
   keepsExpiry = false;
+  /** True with XX, false with NX. */
+  mustExist: boolean | null = null;
 }
 
 export function increxCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
@@ -111,15 +113,16 @@ function increment<Value>(
   const sum = numbers.plus(before, by);
   const isLow = sum === null ? numbers.isBelow(by, numbers.zero) : numbers.isBelow(sum, lower);
   const isWithin = sum !== null && !isLow && !numbers.isBelow(upper, sum);
+  const isStored = (isWithin || options.saturates) && options.mustExist !== !exists;
   let after: Value = before;
-  if (isWithin) after = sum;
-  else if (options.saturates) after = isLow ? lower : upper;
+  if (isStored && isWithin) after = sum;
+  else if (isStored) after = isLow ? lower : upper;
   const applied = numbers.minus(after, before);
   if (applied === null) {
     context.error(numbers.overflow);
     return;
   }
-  if (isWithin || options.saturates)
+  if (isStored)
     store(context, args, options, { exists, text: String(after), event: numbers.event });
   reply.array(2);
   numbers.write(reply, after);
@@ -176,6 +179,8 @@ function readOptions(context: DataContext, args: Arguments): IncrementOptions | 
     } else if (hasValue && options.lowerAt === 0 && isWord(args, i, 'LBOUND'))
       options.lowerAt = ++i;
     else if (hasValue && options.upperAt === 0 && isWord(args, i, 'UBOUND')) options.upperAt = ++i;
+    else if (options.mustExist !== true && isWord(args, i, 'NX')) options.mustExist = false;
+    else if (options.mustExist !== false && isWord(args, i, 'XX')) options.mustExist = true;
     else if (!options.saturates && isWord(args, i, 'SATURATE')) options.saturates = true;
     else if (!options.keepsExpiry && lifetime !== SetOption.persist && isWord(args, i, 'ENX'))
       options.keepsExpiry = true;
