@@ -23,6 +23,7 @@ const LEFT_OUT = new Set(
 const ONLY_IN_REDIS = new Set(
   (
     'delex digest increx xdelex xackdel xnack xcfgset xidmprecord ' +
+    'lmovem blmovem zmove bzmove zmovemember sunioncard sdiffcard ' +
     'IFNE IFDEQ IFDNE DIFF DIFF1 ANDOR ONE KEEPREF DELREF ACKED IDMP IDMPAUTO CLAIM MAXCOUNT MAXSIZE'
   ).split(' '),
 );

@@ -18,6 +18,7 @@ const WITHOUT_ROW: Readonly<Record<string, string>> = {
     debug lolwut pfdebug pfselftest latency|doctor latency|graph memory|doctor memory|malloc-stats memory|purge`,
   'our node does not have its feature':
     'module|load module|loadex module|unload script|debug xcfgset xidmprecord',
+  'only Redis 8.10 or later has it': 'lmovem blmovem zmove bzmove zmovemember sunioncard sdiffcard',
   'no peer has it':
     'cluster|automation cluster|durable cluster|events cluster|import cluster|pauseslotmigrations cluster|resumeslotmigrations cluster|single-shard lostwrites',
 };

@@ -25,6 +25,8 @@ export const LIST_WALKS: readonly string[] = [
   ...['LINSERT $copy AFTER x y', 'LREM $copy 0 x', 'LTRIM $copy 0 0'],
   ...['LPUSH $dest [$m]', 'RPUSH $dest [$m]', 'LPUSHX $copy [$m]', 'RPUSHX $copy [$m]'],
   ...['LPOP $copy $n', 'RPOP $copy $n', 'BLPOP $copy 0', 'BRPOP $copy 0'],
+  'LMOVEM $copy $dest LEFT LEFT COUNT $n BULK',
+  'BLMOVEM $copy $dest LEFT RIGHT 0 COUNT $n OBO',
   ...['LMPOP 1 $copy LEFT COUNT $n', 'BLMPOP 0 1 $copy RIGHT COUNT $n'],
   ...['SORT $key ALPHA DESC STORE $dest', 'SORT_RO $key ALPHA', ...ANY_KEY],
 ];
@@ -51,7 +53,7 @@ export const SET_WALKS: readonly string[] = [
     `${name} $key $copy`,
     `${name}STORE $dest $key $copy`,
   ]),
-  ...['SINTERCARD 2 $key $copy', ...ANY_KEY],
+  ...['SINTERCARD 2 $key $copy', 'SUNIONCARD 2 $key $copy', 'SDIFFCARD 2 $key $copy', ...ANY_KEY],
 ];
 
 /** Scores are positions too. */
@@ -62,6 +64,8 @@ export const SORTED_SET_WALKS: readonly string[] = [
   ...['ZADD $dest [$i $m]', 'ZMSCORE $key [$m]', 'ZREM $copy [$m]', 'ZRANDMEMBER $key -$n'],
   ...['ZREMRANGEBYLEX $copy - +', 'ZREMRANGEBYRANK $copy 1 -1', 'ZREMRANGEBYSCORE $copy 1 +inf'],
   ...['ZPOPMIN $copy $n', 'ZPOPMAX $copy $n'],
+  ...['ZMOVE $copy $dest MIN COUNT $n', 'BZMOVE $copy $dest MAX 0 COUNT $n'],
+  'ZMOVEMEMBER $copy $dest MEMBERS $n [$m]',
   ...['ZMPOP 1 $copy MIN COUNT $n', 'BZMPOP 0 1 $copy MAX COUNT $n'],
   ...['ZDIFF', 'ZINTER', 'ZUNION'].flatMap((name) => [
     `${name} 2 $key $copy`,

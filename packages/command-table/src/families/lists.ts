@@ -1,12 +1,24 @@
 // Lists. Facts as Redis 7.0.15 gives them, words our own.
 
-import { type ArgumentSpec, arg, key, oneOf, token } from '../arguments.ts';
+import { type ArgumentSpec, arg, block, key, oneOf, token } from '../arguments.ts';
 import { countedKeys, keyAt, keyRange } from '../key-spec.ts';
 import type { Row } from '../row.ts';
 
 const END_WORDS = [token('left', 'LEFT'), token('right', 'RIGHT')];
 /** Where LMOVE takes an element and adds it. */
 const ENDS: readonly ArgumentSpec[] = [oneOf('wherefrom', END_WORDS), oneOf('whereto', END_WORDS)];
+/** How many elements LMOVEM moves, and in which order. */
+const HOW_MANY = block(
+  'how-many',
+  [
+    oneOf('selector', [
+      arg('count', 'integer', { token: 'COUNT' }),
+      arg('exactly', 'integer', { token: 'EXACTLY' }),
+    ]),
+    oneOf('ordering', [token('obo', 'OBO'), token('bulk', 'BULK')]),
+  ],
+  { flags: 'optional' },
+);
 /** What LMPOP removes. */
 const POPPED: readonly ArgumentSpec[] = [
   arg('numkeys', 'integer'),
@@ -29,6 +41,22 @@ export const LISTS = [
       key('destination', { keySpec: 1 }),
       ...ENDS,
       arg('timeout', 'double'),
+    ],
+  },
+  {
+    name: 'blmovem',
+    arity: -6,
+    flags: 'write denyoom blocking',
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
+    since: '8.10.0',
+    summary: 'Moves elements between two lists, and waits until there are enough',
+    complexity: 'O(N), N elements moved',
+    arguments: [
+      key('source'),
+      key('destination', { keySpec: 1 }),
+      ...ENDS,
+      arg('timeout', 'double'),
+      HOW_MANY,
     ],
   },
   {
@@ -120,6 +148,16 @@ export const LISTS = [
     summary: 'Moves an element between two lists',
     complexity: 'O(1)',
     arguments: [key('source'), key('destination', { keySpec: 1 }), ...ENDS],
+  },
+  {
+    name: 'lmovem',
+    arity: -5,
+    flags: 'write denyoom',
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
+    since: '8.10.0',
+    summary: 'Moves elements between two lists',
+    complexity: 'O(N), N elements moved',
+    arguments: [key('source'), key('destination', { keySpec: 1 }), ...ENDS, HOW_MANY],
   },
   {
     name: 'lmpop',

@@ -1,6 +1,6 @@
 // Sets. Facts as Redis 7.0.15 gives them, words our own.
 
-import { arg, key } from '../arguments.ts';
+import { arg, key, token } from '../arguments.ts';
 import { countedKeys, keyAt, keyRange } from '../key-spec.ts';
 import type { Row } from '../row.ts';
 
@@ -35,6 +35,20 @@ export const SETS = [
     summary: 'Returns the members of the first set that no other set has',
     complexity: 'O(N log M), N members of the first set, M of each other set',
     arguments: [key('key', { flags: 'multiple' })],
+  },
+  {
+    name: 'sdiffcard',
+    arity: -3,
+    flags: 'readonly movablekeys',
+    keys: [countedKeys(1, 'RO access')],
+    since: '8.10.0',
+    summary: 'Counts the members that only the first set has',
+    complexity: 'O(N), N members of all sets',
+    arguments: [
+      arg('numkeys', 'integer'),
+      key('key', { flags: 'multiple' }),
+      arg('limit', 'integer', { token: 'LIMIT', flags: 'optional' }),
+    ],
   },
   {
     name: 'sdiffstore',
@@ -180,6 +194,21 @@ export const SETS = [
     summary: 'Returns the members of all sets',
     complexity: 'O(N log N), N members in all',
     arguments: [key('key', { flags: 'multiple' })],
+  },
+  {
+    name: 'sunioncard',
+    arity: -3,
+    flags: 'readonly movablekeys',
+    keys: [countedKeys(1, 'RO access')],
+    since: '8.10.0',
+    summary: 'Counts the members that any of the sets has',
+    complexity: 'O(N), N members of all sets',
+    arguments: [
+      arg('numkeys', 'integer'),
+      key('key', { flags: 'multiple' }),
+      token('approx', 'APPROX', { flags: 'optional' }),
+      arg('limit', 'integer', { token: 'LIMIT', flags: 'optional' }),
+    ],
   },
   {
     name: 'sunionstore',

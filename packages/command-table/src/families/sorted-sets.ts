@@ -37,8 +37,20 @@ const STORE_ARGUMENTS = [
   WEIGHTS,
   AGGREGATE,
 ];
+const MOVE_KEYS = [key('source'), key('destination', { keySpec: 1 })];
+const MOVE_COUNT = arg('count', 'integer', { token: 'COUNT', flags: 'optional' });
 
 export const SORTED_SETS = [
+  {
+    name: 'bzmove',
+    arity: -5,
+    flags: 'write denyoom blocking',
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW update')],
+    since: '8.12.0',
+    summary: 'Moves the first or last members to another sorted set, and waits until there is one',
+    complexity: 'O(M log(N)), N members in the sets, M moved',
+    arguments: [...MOVE_KEYS, WHERE, arg('timeout', 'double'), MOVE_COUNT],
+  },
   {
     name: 'bzmpop',
     arity: -5,
@@ -198,6 +210,42 @@ export const SORTED_SETS = [
     summary: 'Counts the members in a lexicographic range',
     complexity: 'O(log(N)), N members in the set',
     arguments: [key('key'), arg('min'), arg('max')],
+  },
+  {
+    name: 'zmove',
+    arity: -4,
+    flags: 'write denyoom',
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW update')],
+    since: '8.12.0',
+    summary: 'Moves members to another sorted set, chosen by their scores',
+    complexity: 'O(M log(N)), N members in the sets, M moved',
+    arguments: [
+      ...MOVE_KEYS,
+      oneOf('where', [
+        token('min', 'MIN'),
+        token('max', 'MAX'),
+        block('byscore', [arg('min', 'double'), arg('max', 'double')], { token: 'BYSCORE' }),
+      ]),
+      MOVE_COUNT,
+    ],
+  },
+  {
+    name: 'zmovemember',
+    arity: -6,
+    flags: 'write denyoom',
+    keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW update')],
+    since: '8.12.0',
+    summary: 'Moves the named members to another sorted set',
+    complexity: 'O(M log(N)), N members in the sets, M moved',
+    arguments: [
+      ...MOVE_KEYS,
+      oneOf('condition', [token('nx', 'NX'), token('xx', 'XX')], { flags: 'optional' }),
+      block(
+        'members',
+        [arg('num-members', 'integer'), arg('member', 'string', { flags: 'multiple' })],
+        { token: 'MEMBERS' },
+      ),
+    ],
   },
   {
     name: 'zmpop',

@@ -2,6 +2,7 @@
 
 import { NO_EXPIRY, type ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
+import { sameBytes } from '../bytes/bytes.ts';
 import { type DataContext, KeyEventClass } from './context.ts';
 import { WRONG_TYPE } from './errors.ts';
 import { deleteKey, findForRead, findForWrite } from './lookup.ts';
@@ -62,4 +63,12 @@ export function elementsRemoved(
   if (isEmpty) deleteKey(context, args, i);
   context.changed(args, i, eventClass, event);
   if (isEmpty) context.noted(args, i, KeyEventClass.generic, 'del');
+}
+
+/** Whether the source and the destination, arguments 1 and 2, are equal. */
+export function movesToSameKey({ buffer, starts, ends }: Arguments): boolean {
+  return (
+    ends[1] - starts[1] === ends[2] - starts[2] &&
+    sameBytes(buffer, starts[1], buffer, starts[2], ends[2])
+  );
 }

@@ -27,6 +27,8 @@ const TIMEOUTS: ReadonlyMap<string, TimeoutArgument> = new Map([
   ),
   ['blmpop', { at: 1, unitMs: 1000 }],
   ['bzmpop', { at: 1, unitMs: 1000 }],
+  ['blmovem', { at: 5, unitMs: 1000 }],
+  ['bzmove', { at: 4, unitMs: 1000 }],
   ['wait', { at: -1, unitMs: 1 }],
   ['waitaof', { at: -1, unitMs: 1 }],
 ]);

@@ -14,7 +14,7 @@ const LIKELY_TOKENS: ReadonlySet<string | undefined> = new Set(['BLOCK', 'MKSTRE
 const LIKELY_CHANCE = 0.7;
 const OTHER_TYPE_CHANCE = 0.02;
 /** Arguments such as `numkeys`, which say how often the next one follows. */
-const COUNTS_NEXT = /^num(keys|fields|ids|-vertices)$/;
+const COUNTS_NEXT = /^num(keys|fields|ids|-vertices|-members)$/;
 /** SPOP is random. With this count it takes every member, so the model knows the result. */
 const ALL_MEMBERS = '1000';
 const DRAWS_MAX = 20;

@@ -1,4 +1,5 @@
 import type { DataHandlers } from '../../data/context.ts';
+import { blmovemCommand, lmovemCommand } from './bulk-moves.ts';
 import {
   lindexCommand,
   linsertCommand,
@@ -45,5 +46,7 @@ export const LISTS: DataHandlers<'lists'> = {
   lmove: lmoveCommand,
   rpoplpush: rpoplpushCommand,
   blmove: blmoveCommand,
+  lmovem: lmovemCommand,
+  blmovem: blmovemCommand,
   brpoplpush: brpoplpushCommand,
 };

@@ -2,16 +2,16 @@
 
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { sameBytes } from '../../bytes/bytes.ts';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import { deadlineAt } from '../../data/argument-readers.ts';
+import { movesToSameKey } from '../../data/collection-keys.ts';
 import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import { createList, listOf, openForWrite, removeEnd } from './open-list.ts';
 import { isFrontAt } from './pops.ts';
 
 /** The ends at which an element is taken and added. */
-interface Move {
+export interface Move {
   readonly fromFront: boolean;
   readonly toFront: boolean;
 }
@@ -44,7 +44,7 @@ export function brpoplpushCommand(context: DataContext, args: Arguments, reply: 
 }
 
 /** Reads arguments 3 and 4, which are `LEFT` or `RIGHT`. Null: the client has got an error. */
-function moveAt(context: DataContext, args: Arguments): Move | null {
+export function moveAt(context: DataContext, args: Arguments): Move | null {
   const fromFront = isFrontAt(args, 3);
   const toFront = isFrontAt(args, 4);
   if (fromFront !== null && toFront !== null) return { fromFront, toFront };
@@ -81,11 +81,7 @@ function moveElement(
   const { element } = list;
   list.passEnd(fromFront);
   moved.clear().bytes(element.bytes, element.start, element.end);
-  const { buffer, starts, ends } = args;
-  const isSame =
-    ends[1] - starts[1] === ends[2] - starts[2] &&
-    sameBytes(buffer, starts[1], buffer, starts[2], ends[2]);
-  if (isSame) {
+  if (movesToSameKey(args)) {
     if (list.length > 1) {
       list.removeEnd(fromFront, 1);
       list.push(toFront, moved, 0, 1);

@@ -12,11 +12,13 @@ import {
 import { spopCommand, srandmemberCommand } from './random-members.ts';
 import {
   sdiffCommand,
+  sdiffcardCommand,
   sdiffstoreCommand,
   sinterCommand,
   sintercardCommand,
   sinterstoreCommand,
   sunionCommand,
+  sunioncardCommand,
   sunionstoreCommand,
 } from './set-operations.ts';
 
@@ -32,6 +34,8 @@ export const SETS: DataHandlers<'sets'> = {
   srandmember: srandmemberCommand,
   sinter: sinterCommand,
   sinterstore: sinterstoreCommand,
+  sunioncard: sunioncardCommand,
+  sdiffcard: sdiffcardCommand,
   sintercard: sintercardCommand,
   sunion: sunionCommand,
   sunionstore: sunionstoreCommand,

@@ -115,15 +115,20 @@ function findsIntegersOnly(context: DataContext, sources: readonly Source[]): bo
   return isInteger;
 }
 
-/** Adds what an operation finds to a new set in `Collections.draft`. */
-function buildResult(context: DataContext, operation: Operation, sources: readonly Source[]): Sets {
+/** Adds what an operation finds to a new set in `Collections.draft`. A union ends at `limit` members. */
+function buildResult(
+  context: DataContext,
+  operation: Operation,
+  sources: readonly Source[],
+  limit = Number.POSITIVE_INFINITY,
+): Sets {
   const { setResult, draft } = context.collections;
   setResult.create(draft);
   // An intersection keeps the order of its smallest set, unless it has integers only.
   if (operation === intersect && !findsIntegersOnly(context, sources)) setResult.expect(0, false);
   const add: MemberVisitor = (source) => {
     setResult.addMemberOf(source);
-    return true;
+    return operation !== unite || setResult.count < limit;
   };
   if (needsRemoval(operation, sources)) {
     unite(context, [sources[0]], add);
@@ -185,7 +190,20 @@ export const sinterstoreCommand: DataHandler = storeCommand(intersect, 'sinterst
 export const sunionstoreCommand: DataHandler = storeCommand(unite, 'sunionstore');
 export const sdiffstoreCommand: DataHandler = storeCommand(subtract, 'sdiffstore');
 
-export function sintercardCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
+function cardCommand(operation: Operation): DataHandler {
+  return (context, args, reply) => replyWithCount(context, args, reply, operation);
+}
+
+export const sintercardCommand: DataHandler = cardCommand(intersect);
+export const sunioncardCommand: DataHandler = cardCommand(unite);
+export const sdiffcardCommand: DataHandler = cardCommand(subtract);
+
+function replyWithCount(
+  context: DataContext,
+  args: Arguments,
+  reply: ReplyWriter,
+  operation: Operation,
+): void {
   const keyCount = integerOf(args, 1);
   if (keyCount === null || keyCount < 1) {
     context.error('ERR numkeys should be greater than 0');
@@ -196,22 +214,27 @@ export function sintercardCommand(context: DataContext, args: Arguments, reply: 
     return;
   }
   const end = 2 + Number(keyCount);
-  let limit: number | bigint = 0;
-  for (let i = end; i < args.count; i += 2) {
+  let limit = Number.POSITIVE_INFINITY;
+  for (let i = end; i < args.count; i++) {
+    // The exact count is also a valid estimate.
+    if (operation === unite && isWord(args, i, 'APPROX')) continue;
     if (!isWord(args, i, 'LIMIT') || i + 1 === args.count) {
       context.error(SYNTAX_ERROR);
       return;
     }
-    const given = integerOf(args, i + 1);
+    const given = integerOf(args, ++i);
     if (given === null || given < 0) {
       context.error("ERR LIMIT can't be negative");
       return;
     }
-    limit = given;
+    limit = Number(given) || Number.POSITIVE_INFINITY;
   }
   const sources = sourcesOf(context, args, 2, end);
   if (sources === null) return;
   let count = 0;
-  intersect(context, sources, () => ++count !== limit);
+  if (operation === unite || needsRemoval(operation, sources)) {
+    count = Math.min(limit, buildResult(context, operation, sources, limit).count);
+    dropResult(context);
+  } else operation(context, sources, () => ++count < limit);
   reply.integer(count);
 }

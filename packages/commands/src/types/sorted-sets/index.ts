@@ -8,6 +8,7 @@ import {
   zremCommand,
   zscoreCommand,
 } from './members.ts';
+import { bzmoveCommand, zmoveCommand, zmovememberCommand } from './moves.ts';
 import { blockingPopCommand, multiplePopCommand, popCommand } from './popping.ts';
 import { countCommand, rangeCommand, removeRangeCommand, zrangestoreCommand } from './ranges.ts';
 import { zrandmemberCommand, zscanCommand } from './sampling.ts';
@@ -39,6 +40,9 @@ export const SORTED_SETS: DataHandlers<'sortedSets'> = {
   bzpopmax: blockingPopCommand('max'),
   zmpop: multiplePopCommand(1),
   bzmpop: multiplePopCommand(2),
+  zmove: zmoveCommand,
+  bzmove: bzmoveCommand,
+  zmovemember: zmovememberCommand,
   zrandmember: zrandmemberCommand,
   zscan: zscanCommand,
   zunion: combineCommand('union'),
