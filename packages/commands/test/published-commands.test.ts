@@ -9,7 +9,7 @@ import { TestNode } from './support/test-node.ts';
 function expectReplicated(lines: string): void {
   const [primary, replica] = [replicating(), replicating('replica')];
   expectReplies(primary.client, lines);
-  for (const { words } of primary.replication.feed.commands) {
+  for (const { words } of primary.replication.stream) {
     expect(words[0]).not.toMatch(/move/i);
     replica.fromPrimary(...words);
   }

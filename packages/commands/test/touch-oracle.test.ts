@@ -110,6 +110,7 @@ function keysOf(
   try {
     client.run('FLUSHALL');
     client.run('MSET', 'k1', '5', 'k2', 'five', '0', '7');
+    client.run('ZADD', 'zset', '1', 'a');
     client.run('XGROUP', 'CREATE', 'stream', 'g', '0', 'MKSTREAM');
     client.run('RPUSH', 'list', 'a');
     client.run('PFADD', 'hll', 'a');
@@ -151,6 +152,11 @@ const EXAMPLES: readonly string[] = [
   'fcall read 1 k1',
   'fcall_ro read 1 k1',
   'blmove list k3 LEFT RIGHT 0',
+  'lmovem list k3 LEFT RIGHT',
+  'blmovem list k3 LEFT RIGHT 0',
+  'zmove zset k3 MIN',
+  'bzmove zset k3 MIN 0',
+  'zmovemember zset k3 MEMBERS 1 a',
   'blmpop 0 2 k3 list LEFT',
   'pfdebug ENCODING hll',
   'linsert list BEFORE a b',

@@ -110,6 +110,8 @@ describe('a command that blocks', () => {
   it.each([
     [['BLPOP', 'a', '10']],
     [['BLMOVE', 'a', '{a}b', 'LEFT', 'LEFT', '10']],
+    [['BLMOVEM', 'a', '{a}b', 'LEFT', 'LEFT', '10', 'COUNT', '2', 'OBO']],
+    [['BZMOVE', 'a', '{a}b', 'MIN', '10', 'COUNT', '2']],
     [['BZMPOP', '10', '1', 'a', 'MIN']],
     [['XREAD', 'COUNT', '1', 'BLOCK', '10000', 'STREAMS', 'a', '$']],
   ])('counts its timeout from the start: %j', (command) => {

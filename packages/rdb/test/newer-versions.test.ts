@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { parseDumpPayload, SKIP_COLLECTIONS } from '../src/index.ts';
+import { RdbExcerpts } from '../src/internal/index.ts';
 import { concat, plain } from './support/bytes.ts';
 import { payloadOf } from './support/handmade.ts';
 import { BODIES, EXPIRY_MS, fileOf, ITEMS, listpack, strings, TEMPLATE } from './support/newer.ts';
@@ -60,4 +61,16 @@ it('throws nothing but its own errors, whichever byte is damaged', () => {
 
 it('names the setting of Valkey that compresses a whole file', () => {
   expect(() => readFile([fileOf('VCS\x01')], NEWER)).toThrow('rdbcompression lz4 or zstd');
+});
+
+it.each([
+  ['REDIS0017', 15],
+  ['VALKEY082', 81],
+  ['REDIS0012', 12],
+])('gives an excerpt of %s the version %i', (header, version) => {
+  const file = fileOf(header, [0], strings('k', 'v'));
+  const excerpts = new RdbExcerpts();
+  excerpts.push(file);
+  excerpts.keep(file.indexOf(255), 0);
+  expect(readFile([excerpts.take()!]).version).toBe(version);
 });

@@ -42,7 +42,7 @@ export function drawClients(options: SimulationOptions, dice: Dice): ClientSetti
       slowScripts: dice.chance(0.3) ? dice.logarithmic(0.02, 0.1) : 0,
       slowMsMax: 0.6 * options.cluster.nodeTimeoutMs,
       sendsNewer:
-        options.configured === true && stream(options.seed, 'configuration/newer').chance(0.5),
+        options.configured === true && stream(options.seed, 'configuration/commands').chance(0.25),
       ...options.applications,
       without: [...drawRenamed(options), ...(options.applications?.without ?? [])],
     },

@@ -85,6 +85,15 @@ describe('a large value is sent once, and writers do not wait,', () => {
     ['LMOVE', LIST, (i) => [`RPUSH {key}${i} ${i} b`, `LMOVE {key}${i} key LEFT RIGHT`]],
     ['RPOPLPUSH', LIST, (i) => [`RPOPLPUSH key {key}${i % 3}`, 'RPOPLPUSH key key']],
     ['BLMOVE', LIST, (i) => [`RPUSH {key}${i} ${i}`, `BLMOVE {key}${i} key RIGHT LEFT 0`]],
+    [
+      'LMOVEM',
+      LIST,
+      (i) => [
+        `RPUSH {key}${i} ${i} b c`,
+        `LMOVEM {key}${i} key LEFT LEFT COUNT 2 BULK`,
+        'LMOVEM key key LEFT LEFT COUNT 2 OBO',
+      ],
+    ],
     ['SMOVE', SET, (i) => [`SADD {key}${i} ${i} b`, `SMOVE {key}${i} key ${i}`]],
     ['APPEND', STRING, (i) => [`APPEND key ${i}`, `SETRANGE key ${i * 30_000} ${i}`]],
     ['SETBIT', STRING, (i) => [`SETBIT key ${(i % 4) * 700_000} ${i % 3 && 1}`, 'EXPIRE key 99']],
