@@ -21,7 +21,15 @@ const OWN_VALUES: Table = {
   // A caller's SlotSet would only look different in a log, a trace or a hash.
   simulator: ['BusDecodeError', 'BusEncodeError', 'NodesConfError', 'SlotRangeError', 'SlotSet'],
   'slot-migration': ['SlotRangeError'],
-  'apps/cluster': ['AdminError', 'ConnectionError', 'PlanError', 'SlotRangeError', 'SlotSet'],
+  'apps/cluster': [
+    'AdminError',
+    'ConnectionError',
+    'ImportError',
+    'Stopped',
+    'PlanError',
+    'SlotRangeError',
+    'SlotSet',
+  ],
   'apps/dashboard': ['ConnectionError'],
   'apps/node': ['ConfigFileError', 'ListenError', 'StartError', 'TlsError'],
   'apps/proxy': ['LineError', 'OptionError', 'TlsError'],
