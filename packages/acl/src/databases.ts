@@ -2,12 +2,14 @@
 
 import { type Command, isWord } from '@slotmesh/command-table';
 import { type Arguments, latin1 } from '@slotmesh/resp';
+import { ON_ALL_KEYS } from './command-catalog.ts';
 
 const ALL_DATABASES: ReadonlySet<string> = new Set([
   'flushall',
   'cluster|flushslot',
   'cluster|migrateslots',
   'cluster|cancelslotmigrations',
+  ...ON_ALL_KEYS,
 ]);
 
 /** A longer number is not that of a database. */

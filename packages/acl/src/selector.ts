@@ -8,6 +8,7 @@ import {
   type ChannelArguments,
   type CommandCatalog,
   type CommandNeeds,
+  ON_ALL_KEYS,
   READ,
   WRITE,
 } from './command-catalog.ts';
@@ -62,6 +63,9 @@ export class Selector {
     this.#keys = keys && patternsOf([...keys.keys()], (pattern) => keys.get(pattern)!);
     this.#channels = channels && patternsOf([...channels], () => READ);
     this.#databases = grants.databases;
+    if (this.#keys !== null && !(this.#keys.coversAll(READ) && this.#keys.coversAll(WRITE))) {
+      for (const name of ON_ALL_KEYS) this.#applyCommandRule(`-${name}`, catalog);
+    }
   }
 
   #applyCommandRule(rule: string, catalog: CommandCatalog): void {
