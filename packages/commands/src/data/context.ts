@@ -126,6 +126,11 @@ export class DataContext {
     return this.session.isPrimaryLink || this.session.migrationLink === 'import';
   }
 
+  /** As {@link isFromPrimary}, and Redis or Valkey may have run it first. @internal */
+  get isFromOtherMake(): boolean {
+    return this.session.isPrimaryLink && !this.session.isFromSlotmesh;
+  }
+
   /** A client of a replica has sent the command. */
   get isAtReplica(): boolean {
     return this.server.availability.isReplica && !this.isFromPrimary;

@@ -6,7 +6,7 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { ArgumentQueue, type QueueReader } from '../bytes/argument-queue.ts';
-import { latin1 } from '../bytes/bytes.ts';
+import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { COMMAND_FAILED, DATABASE_FULL } from '../data/errors.ts';
 import { importsOfNote } from '../dataset/import-notes.ts';
 import { innerSession } from '../sessions/inner-session.ts';
@@ -162,6 +162,9 @@ export class FileReplay implements Replay {
     }
     if (command === null) return this.#applyEach(slotFlushesOf(args) ?? []);
     if (command.fullName === 'echo') this.#readNote(args);
+    // Only our files have SELECT in lower case.
+    if (command.fullName === 'select')
+      this.#session.isFromSlotmesh = latin1Of(args, 0) === 'select';
     const matters = (command.flags & CHANGES) !== 0 || ALSO_RUN.has(command.fullName);
     return matters ? this.#run(command, args, slot) : 'ok';
   }

@@ -39,6 +39,8 @@ export interface StreamSessionParts {
   readonly address: string;
   /** The database that the stream has selected. */
   readonly database: number;
+  /** The primary is known to be slotmesh. */
+  readonly isFromSlotmesh: boolean;
   /** Stops reading the link to the primary, or goes on. */
   readonly setReading: (on: boolean) => void;
   /** CLIENT KILL has named the link to the primary. */
@@ -93,6 +95,7 @@ export class StreamSession {
       isPrimaryLink: true,
     });
     this.#session.database = parts.database;
+    this.#session.isFromSlotmesh = parts.isFromSlotmesh;
     parts.processor.connect(this.#session);
   }
 

@@ -40,6 +40,8 @@ export class Upstream implements PrimaryLinkListener {
   readonly #owner: UpstreamOwner;
   readonly #link: PrimaryLink;
   readonly #receiver: SnapshotReceiver;
+  /** Known only in a cluster. Elsewhere a primary may also pass on the stream of another make. */
+  #isPrimarySlotmesh = false;
   #stream: StreamSession | null = null;
 
   constructor(parts: NodeReplicationParts, owner: UpstreamOwner) {
@@ -138,9 +140,13 @@ export class Upstream implements PrimaryLinkListener {
   #expected(id: string | undefined): ExpectedPeer | null {
     const { config, log } = this.#parts;
     const members = this.#parts.members();
+    this.#isPrimarySlotmesh = false;
     if (id === undefined || members === null) return null;
     return {
       ...{ members, id, credentials: nodeCredentials(config), question: NODE_ID_QUESTION },
+      knewQuestion: () => {
+        this.#isPrimarySlotmesh = true;
+      },
       rejected: (reason) => log.warning(`Not synchronizing with the PRIMARY's address. ${reason}`),
     };
   }
@@ -185,6 +191,7 @@ export class Upstream implements PrimaryLinkListener {
       address: `${primaryAddress?.host ?? ''}:${primaryAddress?.port ?? 0}`,
       database,
       setReading: (on) => this.#link.setReading(on),
+      isFromSlotmesh: this.#isPrimarySlotmesh,
       killed: () => this.#link.fail(),
       failed: (reason, isTorn) => this.#applyFailed(printable(reason), isTorn),
       applied: (bytes, streamDb, quietBytes) => {

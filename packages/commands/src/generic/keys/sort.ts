@@ -6,6 +6,7 @@ import { type Arguments, isSpace, type ReplyWriter } from '@slotmesh/resp';
 import { parseDouble } from '../../bytes/doubles.ts';
 import { WRONG_TYPE } from '../../data/errors.ts';
 import { deleteKey, findForRead } from '../../data/lookup.ts';
+import { quicksortOrder } from '../../data/results/ties.ts';
 import { requireWorkingMemory } from '../../data/results/working-memory.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { KeyEventClass } from '../../services/notifications/key-events.ts';
@@ -61,14 +62,7 @@ function sort(context: CommandContext, args: Arguments, reply: ReplyWriter): voi
     readElements(collections, kind, 0, total, false, elements);
     const by = isForced ? null : options.by > 0 ? new KeyPattern(context, args, options.by) : null;
     const isAlphabetic = options.isAlphabetic || isForced;
-    const sorted = sortedOrder(
-      elements,
-      by,
-      isAlphabetic,
-      isDescending,
-      context.session.isPrimaryLink,
-      first + count,
-    );
+    const sorted = sortedOrder(context, elements, by, { isAlphabetic, isDescending, first, count });
     if (sorted === null) {
       context.error(NOT_NUMBERS);
       return;
@@ -76,8 +70,7 @@ function sort(context: CommandContext, args: Arguments, reply: ReplyWriter): voi
     order = count === total ? sorted : sorted.slice(first, first + count);
   }
   const patterns = options.get.map((i) => new KeyPattern(context, args, i));
-  if (store > 0)
-    storeResult(context, args, reply, { elements, order, patterns, store, by: options.by });
+  if (store > 0) storeResult(context, args, reply, { elements, order, patterns }, options);
   else writeResult(reply, elements, order, patterns);
 }
 
@@ -88,19 +81,26 @@ function rangeOf({ first, count }: SortOptions, total: number): { first: number;
   return { first: from, count: Math.max(0, Math.min(wanted, total - from)) };
 }
 
-/** The numbers of the elements in their order, at least up to position `limit`. Null if some weights are no numbers. */
+/** The numbers of the elements in their order, at least in the wanted positions. Null if some weights are no numbers. */
 function sortedOrder(
+  context: CommandContext,
   elements: TextList,
   by: KeyPattern | null,
-  isAlphabetic: boolean,
-  isDescending: boolean,
-  isLenient: boolean,
-  limit: number,
+  {
+    isAlphabetic,
+    isDescending,
+    first,
+    count,
+  }: Pick<SortOptions, 'isAlphabetic' | 'isDescending' | 'first' | 'count'>,
 ): Int32Array | null {
+  const limit = first + count;
   const ascending = byText(elements, isAlphabetic ? by : null);
   const compare: Compare = isDescending ? (i, j) => ascending(j, i) : ascending;
+  if (isAlphabetic && by !== null && count < elements.count && context.isFromOtherMake) {
+    return quicksortOrder(elements.count, compare, first, limit);
+  }
   if (isAlphabetic) return sortedIndexes(elements.count, compare);
-  const weights = weightsOf(elements, by, isDescending ? -1 : 1, isLenient);
+  const weights = weightsOf(elements, by, isDescending ? -1 : 1, context.isFromPrimary);
   return weights && indexesByKey(weights, elements.count, compare, limit);
 }
 
@@ -173,16 +173,14 @@ interface StoredResult {
   readonly elements: TextList;
   readonly order: ArrayLike<number>;
   readonly patterns: readonly KeyPattern[];
-  /** Number of the argument with the key. */
-  readonly store: number;
-  readonly by: number;
 }
 
 function storeResult(
   context: CommandContext,
   args: Arguments,
   reply: ReplyWriter,
-  { elements, order, patterns, store, by }: StoredResult,
+  { elements, order, patterns }: StoredResult,
+  { store, by }: SortOptions,
 ): void {
   const { buffer, starts, ends } = elements;
   const result = STORED;
@@ -200,8 +198,8 @@ function storeResult(
   } else if (deleteKey(context, args, store)) {
     context.changed(args, store, KeyEventClass.generic, 'del');
   }
-  // In a cluster, Redis 7.0 refuses patterns.
-  if (context.server.ports.cluster !== null && (by > 0 || patterns.length > 0)) {
+  // A replica may order equal weights in another way, and sees fields that have expired. In a cluster, Redis 7.0 refuses patterns.
+  if (by > 0 || patterns.length > 0) {
     propagateList(context, args, store, result);
   }
   reply.integer(result.count);

@@ -82,6 +82,7 @@ export function trimReferenced(
   const { lengthMax, minId, limit } = rule;
   const end = policy === 'ACKED' ? readByAll(streams) : null;
   const deletedBefore = new StreamId().copy(maxDeletedId);
+  const lastBehindKept = new StreamId();
   let removed = 0;
   let hasKept = false;
   let isLastNode = false;
@@ -105,11 +106,26 @@ export function trimReferenced(
     }
     removed++;
     // Behind an entry that stays, only XDEL can repeat the removal at a replica, and it notes the id as deleted. Redis does not note it.
-    if (hasKept) removeEntry(context, args, ID);
-    else streams.remove(ID);
-    if (!hasKept || context.isReplayed) maxDeletedId.copy(deletedBefore);
+    if (hasKept && !context.isFromPrimary) removeEntry(context, args, ID);
+    else {
+      streams.remove(ID);
+      maxDeletedId.copy(deletedBefore);
+      if (hasKept) lastBehindKept.copy(ID);
+    }
   }
+  if (!lastBehindKept.isZero && context.isPropagated) propagateAcked(context, args, lastBehindKept);
   return removed;
+}
+
+/**
+ * What a primary has sent goes on only to our own file, or to the replicas of an import. Both know ACKED. This form removes the
+ * acknowledged entries up to `last`, however the stream is divided into nodes.
+ */
+function propagateAcked(context: DataContext, args: Arguments, last: StreamId): void {
+  const trim = context.propagateAs('XTRIM').argument(args, KEY).word('ACKED');
+  if (last.increment()) addId(trim.word('MINID'), last);
+  else trim.word('MAXLEN').integer(0);
+  context.sendReplacement();
 }
 
 /** The id up to which every group has read. */

@@ -49,7 +49,7 @@ export function xnackCommand(context: DataContext, args: Arguments, reply: Reply
     if (!isPending && !(isForced && exists)) continue;
     released++;
     // No consumer can claim a deleted entry, and XCLAIM cannot release it at a replica.
-    if (!exists && !context.isReplayed) {
+    if (!exists && !context.isFromPrimary) {
       acknowledge(context, args, ID);
       continue;
     }
@@ -59,7 +59,13 @@ export function xnackCommand(context: DataContext, args: Arguments, reply: Reply
       owner = groups.consumer;
     }
     groups.setPending(ID, owner, 0, count);
-    propagateClaim(context, { args, key: KEY, group: GROUP }, ID);
+    if (exists) propagateClaim(context, { args, key: KEY, group: GROUP }, ID);
+    else if (context.isPropagated) {
+      // What a primary has sent goes on only to our own file, or to the replicas of an import. Both know XNACK.
+      const release = context.propagateStart(args, 4).word('IDS').integer(1).argument(args, i);
+      release.word('RETRYCOUNT').integer(count);
+      context.sendReplacement();
+    }
   }
   saveStream(context, args, KEY);
   // Clients that wait with XREADGROUP CLAIM can have the entries.

@@ -5,6 +5,7 @@ import { indexes, indexesByKey } from '@slotmesh/collections/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import type { DataContext, DataHandler } from '../../../data/context.ts';
 import { NumberList } from '../../../data/results/number-list.ts';
+import { quicksortOrder } from '../../../data/results/ties.ts';
 import { openForRead } from '../lookup.ts';
 import { beginResult, propagateResult, storeNothing, storeResult } from '../results.ts';
 import { writeDistance, writePosition } from './arguments.ts';
@@ -42,17 +43,24 @@ export function searchCommand(form: SearchForm): DataHandler {
     const options = new SearchOptions(context, args, form, sets);
     if (!options.read()) return;
     const { center, destination } = options;
-    const found = sets === false || center === null ? null : search(sets, center, options);
+    const found = sets === false || center === null ? null : search(context, sets, center, options);
     if (found === null && destination === 0) reply.array(0);
     else if (found === null) storeNothing(context, args, destination, reply);
     else if (destination === 0) replyWith(reply, found, options);
     else store(context, args, reply, found, options);
+    // Of members at one distance, a replica may choose others.
+    const isCut = found !== null && found.order.length < found.ranks.length;
     clearMatches();
-    if (options.shape === 'polygon') propagateResult(context, args, destination);
+    if (isCut || options.shape === 'polygon') propagateResult(context, args, destination);
   };
 }
 
-function search(sets: SortedSets, center: Position, options: SearchOptions): Found {
+function search(
+  context: DataContext,
+  sets: SortedSets,
+  center: Position,
+  options: SearchOptions,
+): Found {
   const { limit, unit, shape, isAny } = options;
   const area: SearchArea = {
     center,
@@ -81,7 +89,11 @@ function search(sets: SortedSets, center: Position, options: SearchOptions): Fou
     wanted === null || wanted === 'nearest'
       ? numbers
       : numbers.slice(0, length).map((meters) => -meters);
-  const order = wanted === null ? indexes(count) : indexesByKey(keys, length, undefined, count);
+  let order: Int32Array;
+  if (wanted === null) order = indexes(count);
+  else if (count < length && context.isFromOtherMake) {
+    order = quicksortOrder(length, (i, j) => keys[i] - keys[j], 0, count);
+  } else order = indexesByKey(keys, length, undefined, count);
   return { ranks, distances, sets, order: count < order.length ? order.slice(0, count) : order };
 }
 
