@@ -27,6 +27,16 @@ const problems = (node: TestNode, ...lines: string[]): string[] =>
   replayed(node, encodeCommands(lines.map(words)));
 
 describe('a replay', () => {
+  test.each([
+    ['Redis', 'SELECT', '6'],
+    ['slotmesh 0.5.0', 'select', '3'],
+  ])('chooses among equal weights as %s, which wrote the file', (_, select, chosen) => {
+    const { node, client } = appending();
+    const data = ['RPUSH a 3 7 11 6 6 0 4', 'MSET w0 2 w3 3 w4 1 w6 3'];
+    problems(node, `${select} 0`, ...data, 'SORT a BY w* ALPHA DESC LIMIT 0 1 STORE c');
+    expect(client.run('LPOP', 'c')).toBe(`$1\r\n${chosen}\r\n`);
+  });
+
   test('is refused nothing, and is noticed by no client and no sink', () => {
     const { node, client, file, replication } = appending();
     set(node, 'notify-keyspace-events', 'KEA');

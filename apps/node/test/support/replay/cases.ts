@@ -86,6 +86,9 @@ const SHAPES: Readonly<Record<string, readonly string[]>> = {
     'XTRIM @a MAXLEN|MINID ~ 0|2|5|20 |LIMIT_4 ||DELREF|ACKED',
     'XREADGROUP GROUP h 1 NOACK STREAMS @a >; XACK @a g 3-1 4-1 5-1; XTRIM @a MAXLEN|MINID 1|6 ACKED',
     'XREADGROUP GROUP g|h 1|2 |COUNT_2 |NOACK ||CLAIM_0 STREAMS @a >|>|0',
+    'XADD @b 1 f v; XADD @b 2 f v; XGROUP CREATE @b g 0; XREADGROUP GROUP g 1 STREAMS @b >; XACK @b g 2; XTRIM @b MAXLEN 0 ACKED',
+    'XCLAIM @a g 2 0 5-1 LASTID 7-1|8-1',
+    'XADD @b 1-1 f v; XIDMPRECORD @b p 1 1-1; XSETID @b 2-1',
     'XTRIM @a MAXLEN 6; XNACK @a g SILENT|FAIL|FATAL IDS 2 1-1|2-1 5-1|9-1 |FORCE',
     'XTRIM @a MAXLEN 6; XCLAIM @a g 2 0 1-1 5-1 |FORCE |JUSTID',
     'XCFGSET @a IDMP-MAXSIZE 9; XADD @a IDMP p 1 * f v; XADD @a IDMP p 1|2 * f v',
@@ -138,7 +141,7 @@ function grown(command: Command, dice: Dice): Case {
     const choices = VALUES.get(`${group} ${name}`) ?? VALUES.get(name) ?? VALUES.get(type)!;
     return dice.pick(choices.split('|'));
   };
-  const writes = dice.some(4, 4, () => randomCommand(command, dice, value));
+  const writes = dice.some(6, 6, () => randomCommand(command, dice, value));
   const filled = filledFor(command.fullName === 'sort' ? 'sort' : group, dice);
   // Nothing blocks in a transaction.
   const mayBlock = /blocking/.test(command.facts.flags ?? '');
@@ -161,7 +164,13 @@ export function casesOf(seed: number, rounds: number): Case[] {
   );
   const all = [
     ...shaped,
-    ...WRITES.flatMap((one) => dice.some(rounds, rounds, () => grown(one, dice))),
+    ...WRITES.flatMap((one) => {
+      // A new command does not change the cases of the others.
+      const own = new Dice(
+        [...one.fullName].reduce((sum, c) => Math.imul(sum, 31) + c.charCodeAt(0), seed),
+      );
+      return own.some(rounds, rounds, () => grown(one, own));
+    }),
   ];
   const named = (commands: Words[], n: number): Words[] =>
     commands.map((words) => words.map((word) => word.replace('@', `{${n}}`)));

@@ -204,7 +204,8 @@ export function xclaimCommand(context: DataContext, args: Arguments, reply: Repl
   if (isLastIdNew) {
     groups.change();
     // Redis 7.0 replicates XREADGROUP as one XCLAIM for each entry, and leaves out the number of entries read.
-    if (context.isFromPrimary && isNextEntry(streams, options.lastId)) {
+    const isRead = context.isFromPrimary && isId(args, 5, ID) && ID.compare(options.lastId) === 0;
+    if (isRead && isNextEntry(streams, options.lastId)) {
       countRead(streams, options.lastId);
     }
     groups.lastId.copy(options.lastId);
