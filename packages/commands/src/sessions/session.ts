@@ -149,7 +149,7 @@ export class Session {
   knowsCluster = false;
   /** CLIENT IMPORT-SOURCE: in `import-mode` this client sees expired keys, and decides when they are deleted. */
   isImportSource = false;
-  /** A primary's link whose commands are known to have first run on slotmesh. @internal */
+  /** A primary's link whose commands have first run on slotmesh. @internal */
   isFromSlotmesh = false;
   /** Commands that have finished, with those of transactions and scripts. */
   commandCount = 0;

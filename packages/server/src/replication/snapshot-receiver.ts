@@ -4,6 +4,7 @@
 //
 // A snapshot that would replace keys is checked while it arrives. If this server cannot load it, the old data stay.
 
+import { REDIS_VERSION } from '@slotmesh/commands';
 import type { DatasetCheck, DatasetLoader } from '@slotmesh/commands/internal';
 import { FileLoad, LOADED_AT_ONCE_BYTES } from '../persistence/file-load.ts';
 import type { Persistence } from '../persistence/persistence.ts';
@@ -21,7 +22,7 @@ export interface SnapshotReceiverParts {
   readonly persistence: Persistence;
   /** The data file: a temporary file is kept beside it. */
   readonly dataPath: () => string;
-  readonly loaded: (load: number, streamDb: number) => void;
+  readonly loaded: (load: number, streamDb: number, isFromSlotmesh: boolean) => void;
   /** `isUntouched`: the old data are still there. */
   readonly failed: (load: number, error: unknown, isUntouched: boolean) => void;
   /** Stops reading the link while the disk or the load does not keep up. */
@@ -235,7 +236,8 @@ export class SnapshotReceiver {
     this.#receiving = null;
     receiving.file?.close();
     this.#parts.persistence.endLoading();
-    this.#parts.loaded(receiving.load, streamDbOf(receiving.loader?.aux ?? new Map()));
+    const aux = receiving.loader?.aux ?? new Map<string, string>();
+    this.#parts.loaded(receiving.load, streamDbOf(aux), aux.get('redis-ver') === REDIS_VERSION);
   }
 
   #fail(receiving: Receiving, error: unknown): void {

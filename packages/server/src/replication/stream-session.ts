@@ -39,7 +39,7 @@ export interface StreamSessionParts {
   readonly address: string;
   /** The database that the stream has selected. */
   readonly database: number;
-  /** The primary is known to be slotmesh. */
+  /** The primary is taken for slotmesh. */
   readonly isFromSlotmesh: boolean;
   /** Stops reading the link to the primary, or goes on. */
   readonly setReading: (on: boolean) => void;

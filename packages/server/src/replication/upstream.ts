@@ -40,8 +40,8 @@ export class Upstream implements PrimaryLinkListener {
   readonly #owner: UpstreamOwner;
   readonly #link: PrimaryLink;
   readonly #receiver: SnapshotReceiver;
-  /** Known only in a cluster. Elsewhere a primary may also pass on the stream of another make. */
-  #isPrimarySlotmesh = false;
+  /** Until a snapshot shows another make. Our releases up to 0.5.0 rely on our order of equal elements. */
+  #isPrimarySlotmesh = true;
   #stream: StreamSession | null = null;
 
   constructor(parts: NodeReplicationParts, owner: UpstreamOwner) {
@@ -59,7 +59,8 @@ export class Upstream implements PrimaryLinkListener {
       host,
       persistence,
       dataPath,
-      loaded: (load, streamDb) => {
+      loaded: (load, streamDb, isFromSlotmesh) => {
+        this.#isPrimarySlotmesh = isFromSlotmesh;
         owner.processor().dataset.snapshotLoaded();
         owner.processor().moves.openSlots.closeAll();
         owner.input({ kind: 'loaded', load, streamDb });
@@ -140,13 +141,9 @@ export class Upstream implements PrimaryLinkListener {
   #expected(id: string | undefined): ExpectedPeer | null {
     const { config, log } = this.#parts;
     const members = this.#parts.members();
-    this.#isPrimarySlotmesh = false;
     if (id === undefined || members === null) return null;
     return {
       ...{ members, id, credentials: nodeCredentials(config), question: NODE_ID_QUESTION },
-      knewQuestion: () => {
-        this.#isPrimarySlotmesh = true;
-      },
       rejected: (reason) => log.warning(`Not synchronizing with the PRIMARY's address. ${reason}`),
     };
   }

@@ -54,8 +54,6 @@ export interface ExpectedPeer {
   readonly credentials: readonly CommandArgument[];
   /** A command for the node id that this kind of connection may send anyway. */
   readonly question?: readonly string[];
-  /** The peer has answered `question`, so it is slotmesh. */
-  knewQuestion?(): void;
   /** Some server has accepted the connection. */
   accepted?(): void;
   /** Called before `onClosed` if the connection ends because of the check. */
@@ -166,7 +164,6 @@ class PeerCheck implements ConnectionHandler {
 
   #named(id: string): void {
     const { members, id: expectedId } = this.#expected;
-    if (this.#questions[0] !== MYID) this.#expected.knewQuestion?.();
     if (expectedId === null ? members.topology.find(id) !== NO_NODE : id === expectedId)
       this.#pass();
     else this.#reject(`it is node ${id}`);
