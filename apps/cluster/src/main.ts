@@ -13,6 +13,7 @@ import {
   type Task,
 } from '@slotmesh/operator/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
+import { withoutPasswordsOf } from '@slotmesh/resp/internal';
 import { MigrationError, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
@@ -63,7 +64,9 @@ export async function execute(
     stdout.write(usageOf(args));
     return DONE;
   } catch (error) {
-    return report(error, output);
+    return report(error, {
+      error: (code, message) => output.error(code, withoutPasswordsOf(args, message)),
+    });
   }
 }
 
@@ -204,7 +207,7 @@ async function confirm(isJson: boolean): Promise<boolean> {
 }
 
 /** Prints an error and returns the exit code. */
-function report(error: unknown, output: ToolOutput): number {
+function report(error: unknown, output: Pick<ToolOutput, 'error'>): number {
   const isUnknownNode = error instanceof AdminError && error.code === 'UNKNOWN_NODE';
   const isWrongArgument = error instanceof PlanError && error.code !== 'NODES_SYNTAX';
   if (error instanceof UsageError || isWrongArgument || isUnknownNode) {

@@ -267,7 +267,11 @@ function splitWords(name: string, form: CommandForm, words: readonly string[], v
     throw new UsageError('give the node either as an address or with flags');
   }
   if (operands.length > operandsMax) {
-    throw new UsageError(`unknown argument ${withoutPassword(operands[operandsMax])}`);
+    // A stray word that is no address may be a password that has lost its flag.
+    const stray = operands[operandsMax];
+    const place = `number ${count + operandsMax + 1} of ${name}, not counting flags`;
+    const isAddress = /^[a-z]+:\/\/|:\d{1,5}$/i.test(stray);
+    throw new UsageError(`unknown argument ${isAddress ? withoutPassword(stray) : place}`);
   }
   return { addressWords: words.slice(0, count), operands };
 }

@@ -1,6 +1,7 @@
 // Addresses as people type them: host:port, IPv6 with or without brackets, the path of a unix socket, or a URL.
 
 import { isIPv6 } from 'node:net';
+import { withoutPassword as hidePassword } from '@slotmesh/resp/internal';
 import { OptionError } from './errors.ts';
 
 /** Where a server accepts clients. With port 0, `host` is the path of a unix socket, as in CLIENT LIST. */
@@ -40,7 +41,7 @@ export function parseEndpoint(text: string): Endpoint {
   }
   const [, host, port] = /^(.+):(\d+)$/.exec(trimmed) ?? [];
   if (host === undefined || !isHost(host)) {
-    throw new OptionError(`${text} is not an address: give host:port`);
+    throw new OptionError(`${withoutPassword(text)} is not an address: give host:port`);
   }
   return { address: { host: parseHost(host), port: parsePort(port) } };
 }
@@ -55,13 +56,15 @@ export function parseHost(text: string): string {
 export function parsePort(text: string): number {
   const port = /^\d+$/.test(text) ? Number(text) : 0;
   if (port > 0 && port <= PORT_MAX) return port;
-  throw new OptionError(`${text} is not a port: give a number from 1 to ${PORT_MAX}`);
+  throw new OptionError(
+    `${withoutPassword(text)} is not a port: give a number from 1 to ${PORT_MAX}`,
+  );
 }
 
 /** @throws OptionError */
 export function parseDatabase(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new OptionError(`${text} is not a database: give its number`);
+  throw new OptionError(`${withoutPassword(text)} is not a database: give its number`);
 }
 
 /** The text that {@link parseEndpoint} reads back. */
@@ -72,9 +75,7 @@ export function formatAddress({ host, port }: Address): string {
 
 /** A word of the command line as an error may quote it. */
 export function withoutPassword(text: string): string {
-  if (text.includes('@')) return text.replace(/^([a-z]+:\/\/)?.*@/is, '$1***@');
-  // An unquoted & or ; in the password makes the shell cut the URL before its @.
-  return text.replace(/(:\/\/[^:[]*:)(?!\d{1,5}(\/\d*)?$).*/s, '$1***');
+  return hidePassword(text);
 }
 
 function isHost(text: string): boolean {

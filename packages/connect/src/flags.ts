@@ -63,7 +63,8 @@ interface FlagToken {
 function checkedValue(token: FlagToken, flags: Flags): string | true {
   const { name, rawName, value, inlineValue } = token;
   if (!Object.hasOwn(flags, name)) {
-    throw new OptionError(`Unknown option '${rawName}'`);
+    // A blank or a colon in place of = makes the value part of the name.
+    throw new OptionError(`Unknown option '${rawName.replace(/(?<=[^\w-]).+/s, '***')}'`);
   }
   if (flags[name].type === 'boolean') {
     if (value === undefined) return true;

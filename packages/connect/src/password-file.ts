@@ -23,6 +23,10 @@ export function readPasswordFile(path: string): string {
   try {
     bytes = readStart(path, FILE_BYTES_MAX + 1);
   } catch (error) {
+    // Unless it looks like a path, it may be the password itself.
+    if (errorCode(error) === 'ENOENT' && !/^(\.{0,2}\/|\w:\\)/.test(path)) {
+      throw new OptionError('the password file does not exist: give its path, not the password');
+    }
     throw refusal(CAUSES.get(errorCode(error)) ?? `cannot be read: ${errorCode(error)}`);
   }
   if (bytes.length > FILE_BYTES_MAX) throw refusal('is too large: it must hold the password alone');

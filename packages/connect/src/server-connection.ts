@@ -11,6 +11,7 @@ import {
   ReplyDecoder,
   ReplyError,
 } from '@slotmesh/resp';
+import { withoutArguments } from '@slotmesh/resp/internal';
 import type { Address } from './address.ts';
 import { ConnectionError, socketError } from './errors.ts';
 
@@ -78,8 +79,7 @@ export class ServerConnection {
     for (const command of login) {
       const reply = await connection.call(command, timeoutMs);
       if (!(reply instanceof ReplyError)) continue;
-      // A server that does not know AUTH or HELLO quotes their arguments.
-      const refusal = new ReplyError(reply.message.replace(/, with args beginning.*/s, ''));
+      const refusal = new ReplyError(refusalText(reply.message, command));
       throw connection.#fail(new ConnectionError('LOGIN', refusal.message, refusal));
     }
     return connection;
@@ -156,6 +156,18 @@ export class ServerConnection {
     this.#wake?.();
     return error;
   }
+}
+
+/** The error of a login, without the password. */
+function refusalText(message: string, command: Command): string {
+  const password = command.includes('AUTH') ? String(command.at(-1)) : '';
+  if (/^WRONGPASS invalid username-password pair[a-z .]*$|^ERR invalid password$/.test(message)) {
+    // It is sent as it is, because a server that was started from the same secret has the line end too.
+    return /[\r\n]$/.test(password) ? `${message} (The password ends with a line end)` : message;
+  }
+  const text = withoutArguments(message);
+  const isOwnText = /^ERR (AUTH <password> called|unknown command .\w+.$)|^NOPROTO/.test(text);
+  return isOwnText || password.trim() === '' ? text : text.replaceAll(password.trim(), '***');
 }
 
 function errorOf(reason: CloseReason, advice: string): ConnectionError {

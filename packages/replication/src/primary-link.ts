@@ -7,7 +7,7 @@
 
 import { assert, type Millis, unreachable } from '@slotmesh/machine';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
-import { latin1Bytes } from '@slotmesh/resp/internal';
+import { latin1Bytes, withoutArguments } from '@slotmesh/resp/internal';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Bulk, parseBulkHeader } from './bulk.ts';
 import type { Context } from './context.ts';
@@ -206,7 +206,7 @@ export class PrimaryLink {
     if (line.startsWith('-')) {
       // The primary may finish loading before PSYNC. It would then accept this replica without knowing its port and id.
       if (option === 'AUTH' || option === 'durable' || isTemporary(line)) {
-        this.#fail(option === 'AUTH' ? 'refused' : 'retryLater', line);
+        this.#fail(option === 'AUTH' ? 'refused' : 'retryLater', withoutArguments(line));
         return;
       }
       // An older primary may not know the option, which does no harm.

@@ -24,7 +24,7 @@ export const IMPORT_FLAGS: Readonly<
 
 const PREFIX = 'from-';
 /** A URL, or a host with a port. */
-const SERVER = /^[a-z]+:\/\/|^[^/\\]+:\d+$/i;
+const SERVER = /^[a-z][a-z\d+.-]*:\/\/|^[^/\\]+:\d+$/i;
 
 /** @throws UsageError */
 export function readImport(
@@ -40,7 +40,9 @@ export function readImport(
   if (!/^\d{1,4}(\.\d+)?$/.test(seconds) || Number(seconds) === 0) {
     throw new UsageError(`--stop-limit must be a number of seconds above 0, not ${seconds}`);
   }
-  const isLive = from !== undefined && SERVER.test(from);
+  // An env file keeps blanks and quotes.
+  const server = from?.trim().replace(/^(["'])(.*)\1$/s, '$2') ?? '';
+  const isLive = SERVER.test(server);
   if (values['stop-limit'] !== undefined && !(cutsOver && isLive)) {
     throw new UsageError('--stop-limit needs --cut-over, and a server in --from');
   }
@@ -63,7 +65,7 @@ export function readImport(
       flags.map(([name, value]) => [name.slice(PREFIX.length), value]),
     );
     const password = { REDISCLI_AUTH: environment.SLOTMESH_FROM_AUTH };
-    const side = sideOf(own, from, password);
+    const side = sideOf(own, server, password);
     const secret = environment.SLOTMESH_SENTINEL_AUTH?.replace(/\r?\n$|\r$/, '');
     const access = accessTo({ ...side, credentials: secret ? { password: secret } : undefined });
     return { ...command, from: accessTo(side), writesStopped, sentinel: { name, access } };

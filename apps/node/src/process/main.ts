@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { endWithParent, Logger, type LogLevel, logWriter, reportToParent } from '@slotmesh/io';
 import { NodeTime, printable } from '@slotmesh/io/internal';
+import { withoutPassword, withoutPasswordsOf } from '@slotmesh/resp/internal';
 import {
   ConfigFileError,
   checkConfig,
@@ -39,6 +40,9 @@ const STANDARD_INPUT = 'standard input';
 /** An error shows this much of its line. A file that is no text has long ones. */
 const SHOWN_LENGTH_MAX = 1000;
 
+/** A directive with a password, and its value if that is in the same argument. */
+const SECRET_FLAG = /^(--[\w-]*(?:pass|auth)|--user(?=\s))(\s.*|)$/is;
+
 type Signal = 'SIGTERM' | 'SIGINT';
 type Start = Extract<CommandLine, { readonly kind: 'start' }>;
 
@@ -65,8 +69,21 @@ export async function main(args: readonly string[]): Promise<void> {
       process.exitCode = 1;
       return;
     default:
+      hideFromProcessList(args);
       await start(commandLine);
   }
+}
+
+/** Every user of the machine can read a command line. One without a password stays as it is. */
+function hideFromProcessList(args: readonly string[]): void {
+  const shown = args.map((word, i) =>
+    SECRET_FLAG.exec(args[i - 1] ?? '')?.[2] === '' || word.startsWith('>')
+      ? '*'
+      : word.replace(SECRET_FLAG, (_, flag, value) => (value ? `${flag} *` : flag)),
+  );
+  if (shown.every((word, i) => word === args[i])) return;
+  // The title is cut to the length of the command line.
+  process.title = ['slotmesh-node', ...shown].join(' ');
 }
 
 async function start(commandLine: Start): Promise<void> {
@@ -161,11 +178,12 @@ function loadConfig(
     checkLogFile(config);
     return { config, stdin };
   } catch (error) {
+    const hidden = ({ message }: Error) => withoutPasswordsOf(process.argv.slice(2), message);
     if (error instanceof ConfigReadError) {
-      processLog(logWriter(''), () => 'notice').warning(`Fatal error, ${error.message}`);
+      processLog(logWriter(''), () => 'notice').warning(`Fatal error, ${hidden(error)}`);
     } else if (error instanceof ConfigFileError) {
       process.stderr.write(
-        `\n*** FATAL CONFIG FILE ERROR (Redis ${REDIS_VERSION}) ***\n${placeOf(error)}${printable(error.message)}\n`,
+        `\n*** FATAL CONFIG FILE ERROR (Redis ${REDIS_VERSION}) ***\n${placeOf(error)}${printable(hidden(error))}\n`,
       );
     } else {
       throw error;
@@ -176,9 +194,17 @@ function loadConfig(
 
 function placeOf({ lineNumber, line, source }: ConfigFileError): string {
   if (lineNumber === 0) return '';
-  const shown = line.slice(0, SHOWN_LENGTH_MAX).replace(/[^\P{Cc}\t]/gu, '?');
+  const shown = shownLine(line.slice(0, SHOWN_LENGTH_MAX)).replace(/[^\P{Cc}\t]/gu, '?');
   const where = source === '' ? '' : ` of ${source}`;
   return `Reading the configuration file, at line ${lineNumber}${where}\n>>> '${shown}'\n`;
+}
+
+/** Any word of a wrong list of hosts may be a password. The error has a `user` line without its passwords already. */
+function shownLine(line: string): string {
+  const [name = ''] = /^[\w-]+\s+/.exec(line) ?? [];
+  if (/^user\s/i.test(name)) return line;
+  const shown = /^slotmesh-join\s/i.test(name) ? '***' : withoutPassword(line);
+  return shown.startsWith('***') ? name + shown : shown;
 }
 
 function logPath(config: Config): string {

@@ -1,6 +1,7 @@
 // The program `slotmesh`: one server, a local cluster, and the programs of the other packages as commands.
 
 import { statSync } from 'node:fs';
+import { withoutPasswordsOf } from '@slotmesh/resp/internal';
 import { UsageError } from '../errors.ts';
 import { closestWord } from './closest-word.ts';
 import { withFreePort } from './free-port.ts';
@@ -61,7 +62,7 @@ export async function main(args: readonly string[]): Promise<string | null> {
     else return await (COMMANDS.get(first)?.(rest) ?? startServer(args));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    process.stderr.write(`slotmesh: ${error.message}\n`);
+    process.stderr.write(`slotmesh: ${withoutPasswordsOf(args, error.message)}\n`);
     process.exitCode = WRONG_USAGE;
   }
   return null;

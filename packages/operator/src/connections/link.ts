@@ -9,6 +9,7 @@ import {
   ReplyDecoder,
   ReplyError,
 } from '@slotmesh/resp';
+import { withoutArguments } from '@slotmesh/resp/internal';
 import {
   type ClusterReply,
   type NodeAddress,
@@ -108,7 +109,7 @@ export class Link {
       );
       if (failure === undefined) return this.call(commands, timeoutMs, done, meant);
       this.close();
-      done(commands.map(() => withoutArguments(failure)));
+      done(commands.map(() => withoutPassword(failure)));
     });
   }
 
@@ -191,7 +192,7 @@ function causeOf(code: string | undefined): string {
 }
 
 /** A server that does not know AUTH quotes the password. */
-function withoutArguments(reply: ClusterReply): ClusterReply {
+function withoutPassword(reply: ClusterReply): ClusterReply {
   if (!(reply instanceof ReplyError)) return reply;
-  return new ReplyError(reply.message.replace(/, with args beginning.*/s, ''));
+  return new ReplyError(withoutArguments(reply.message));
 }

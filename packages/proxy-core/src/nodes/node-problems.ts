@@ -1,5 +1,6 @@
 // What is wrong with the nodes, for the log and for the errors that clients get.
 
+import { withoutArguments } from '@slotmesh/resp/internal';
 import type { NodeAddress, Obstacle } from '@slotmesh/router';
 import type { Log } from '../runtime/host.ts';
 
@@ -60,7 +61,7 @@ export class NodeProblems {
   report(node: NodeAddress, problem: string): void {
     const address = addressOf(node);
     // A server that does not know AUTH or HELLO quotes their arguments.
-    const cause = problem.replace(/, with args beginning.*/s, '');
+    const cause = withoutArguments(problem);
     const diagnosis = DIAGNOSES.find(({ pattern }) => pattern.test(cause));
     const known = this.#byAddress.get(address);
     if (known !== undefined && known.diagnosis === diagnosis) return;

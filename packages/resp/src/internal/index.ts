@@ -3,6 +3,7 @@
 export { concatBytes, writeLongCount } from '../bytes.ts';
 export { writeDouble } from '../format-double.ts';
 export { latin1Bytes } from '../latin1.ts';
+export { withoutArguments, withoutPassword, withoutPasswordsOf } from '../passwords.ts';
 export { recognizeCopies } from '../recognize-copies.ts';
 export { fieldsOf, type Info, infoOf, isText, listOf, textOf } from '../reply-fields.ts';
 export { isWord } from '../words.ts';

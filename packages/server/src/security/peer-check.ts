@@ -18,6 +18,7 @@ import {
   ReplyDecoder,
   ReplyError,
 } from '@slotmesh/resp';
+import { withoutArguments } from '@slotmesh/resp/internal';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
 import type {
@@ -217,7 +218,7 @@ class PeerCheck implements ConnectionHandler {
   }
 
   #rejectUnnamed(): void {
-    const answer = this.#refusal === '' ? '' : ` (${this.#refusal})`;
+    const answer = this.#refusal === '' ? '' : ` (${withoutArguments(this.#refusal)})`;
     this.#reject(
       `it does not answer CLUSTER MYID${answer}, and the node does not answer on the cluster bus at that address`,
     );

@@ -20,6 +20,7 @@
 // With durable writes a SlotCommit takes the place of steps 5 and 6. The source sends nothing after the answer to PREPARE.
 
 import { type CommandArgument, encodeCommands, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import { withoutArguments } from '@slotmesh/resp/internal';
 import { BatchWindow } from './batch-window.ts';
 import {
   type SlotCommit,
@@ -315,7 +316,8 @@ export class SlotExport {
   #answered(question: Question, error: string | null, text: string, nowMs: number): void {
     switch (question) {
       case 'auth':
-        if (error !== null) this.#refused(`Failed to AUTH to target node: ${error}`, nowMs);
+        if (error !== null)
+          this.#refused(`Failed to AUTH to target node: ${withoutArguments(error)}`, nowMs);
         break;
       case 'establish':
         this.#established(error, text, nowMs);
