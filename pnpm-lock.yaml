@@ -65,6 +65,9 @@ importers:
 
   apps/cluster:
     dependencies:
+      '@slotmesh/aof':
+        specifier: workspace:^
+        version: link:../../packages/aof
       '@slotmesh/connect':
         specifier: workspace:^
         version: link:../../packages/connect
@@ -680,6 +683,12 @@ importers:
 
   packages/operator:
     dependencies:
+      '@slotmesh/aof':
+        specifier: workspace:^
+        version: link:../aof
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../command-table
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
@@ -695,6 +704,9 @@ importers:
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
+      '@slotmesh/router':
+        specifier: workspace:^
+        version: link:../router
       '@slotmesh/slot-migration':
         specifier: workspace:^
         version: link:../slot-migration

@@ -11,7 +11,10 @@ const root = fileURLToPath(new URL('.', import.meta.url));
 const resolve = {
   alias: [
     { find: '@slotmesh/node', replacement: `${root}apps/node/src/index.ts` },
-    { find: '@slotmesh/cluster', replacement: `${root}apps/cluster/src/index.ts` },
+    {
+      find: /^@slotmesh\/cluster(\/internal)?$/,
+      replacement: `${root}apps/cluster/src$1/index.ts`,
+    },
     { find: '@slotmesh/proxy', replacement: `${root}apps/proxy/src/index.ts` },
     { find: '@slotmesh/dashboard', replacement: `${root}apps/dashboard/src/index.ts` },
     { find: 'slotmesh/testing', replacement: `${root}apps/slotmesh/src/testing/index.ts` },

@@ -39,7 +39,20 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['slot-store', pure('crc16-slots')],
   // Its folder `async` runs the rules on the caller's client.
   ['slot-migration', { ...pure('crc16-slots', 'resp'), impureFolder: 'async' }],
-  ['operator', pure('crc16-slots', 'machine', 'rdb', 'replication', 'resp', 'slot-migration')],
+  [
+    'operator',
+    pure(
+      'crc16-slots',
+      'machine',
+      'rdb',
+      'replication',
+      'resp',
+      'slot-migration',
+      'aof',
+      'command-table',
+      'router',
+    ),
+  ],
   // Only re-exports, for released programs.
   ['migration', pure('operator', 'slot-migration', 'slot-store')],
   ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
@@ -200,7 +213,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'conf-file',
     ),
   ],
-  ['apps/cluster', outside('crc16-slots', 'resp', 'slot-migration', 'operator', 'connect')],
+  ['apps/cluster', outside('crc16-slots', 'resp', 'aof', 'slot-migration', 'operator', 'connect')],
   ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file')],
   [
     'apps/dashboard',

@@ -158,10 +158,11 @@ const COMMANDS: readonly CommandHelp[] = [
   {
     name: 'import',
     operands: 'ADDRESS --from SOURCE [--cut-over | --abort]',
-    summary: 'Copies a running server, a cluster or an RDB file into an empty slotmesh cluster.',
+    summary: 'Copies a running server, a cluster or their files into an empty slotmesh cluster.',
     example: '127.0.0.1:7000 --from redis://old:6379 --cut-over',
     options: `
-  --from SOURCE              a URL or host:port, which is followed until Ctrl-C; or an RDB file
+  --from SOURCE              a URL or host:port, which is followed until Ctrl-C; an RDB file;
+                             or an append-only file or folder
   --cut-over                 compares all keys, stops the source's writes, and lets the cluster serve
   --stop-limit SECONDS       the longest stop of writes before it lifts the fence again (default 2)
   --writes-stopped           cuts over without a fence, if no write arrives; for a source without CONFIG

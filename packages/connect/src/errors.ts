@@ -68,8 +68,12 @@ const LOGIN_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/without any password configured/, 'The server has no password: leave it out'],
 ];
 
+/** The beginnings of that advice. A program may have put other flags into it. */
+const ADVISED = /Give the password in|Check the password,|The server has no password:/;
+
 /** Appends the way out to a message that quotes a server's refusal of a login. Other messages stay as they are. */
 export function withLoginAdvice(message: string): string {
+  if (ADVISED.test(message)) return message;
   const [, advice] = LOGIN_ADVICE.find(([pattern]) => pattern.test(message)) ?? [];
   return advice === undefined ? message : `${message.replace(/(?<![.?])$/, '.')} ${advice}`;
 }

@@ -67,13 +67,31 @@ export function readImport(
     const password = { REDISCLI_AUTH: environment.SLOTMESH_FROM_AUTH };
     const side = sideOf(own, server, password);
     const secret = environment.SLOTMESH_SENTINEL_AUTH?.replace(/\r?\n$|\r$/, '');
-    const access = accessTo({ ...side, credentials: secret ? { password: secret } : undefined });
-    return { ...command, from: accessTo(side), writesStopped, sentinel: { name, access } };
+    const access = accessTo(
+      { ...side, credentials: secret ? { password: secret } : undefined },
+      forSource,
+    );
+    return {
+      ...command,
+      from: accessTo(side, forSource),
+      writesStopped,
+      sentinel: { name, access },
+    };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const message = error.message.replace(/--pass$/, '--pass-file');
-    throw new UsageError(`--from: ${message.replaceAll(/--(?=[a-z])/g, `--${PREFIX}`)}`);
+    throw new UsageError(`--from: ${forSource(error.message)}`);
   }
+}
+
+/** Replaces the cluster's flags and variable in a message by those of the source. */
+function forSource(message: string): string {
+  return message
+    .replace(
+      'REDISCLI_AUTH, with --pass-file or with --pass',
+      'SLOTMESH_FROM_AUTH or with --pass-file',
+    )
+    .replace(/--pass$/, '--pass-file')
+    .replaceAll(/(?<![\w/])--(?=[a-z])/g, `--${PREFIX}`);
 }
 
 function sideOf(

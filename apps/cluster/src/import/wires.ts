@@ -1,8 +1,13 @@
 // The sockets and the clock of an import.
 
-import { type ConnectionError, ServerConnection, type TlsClient } from '@slotmesh/connect';
+import {
+  type ConnectionError,
+  ServerConnection,
+  type TlsClient,
+  withLoginAdvice,
+} from '@slotmesh/connect';
 import type { ImportAccess, ImportHost, Wire } from '@slotmesh/operator/internal';
-import { loginCommands } from '@slotmesh/resp';
+import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { type NodeAddress, NoReply } from '@slotmesh/slot-migration';
 
 export const TIME: ImportHost['time'] = {
@@ -19,19 +24,29 @@ export interface Side {
   readonly tls?: TlsClient | undefined;
 }
 
-export function accessTo({ address, credentials, tls }: Side): ImportAccess {
+/** `reword` puts the flags of this side into advice. */
+export function accessTo(
+  { address, credentials, tls }: Side,
+  reword: (text: string) => string = String,
+): ImportAccess {
+  const advise = ({ message }: ReplyError) => {
+    const advice = withLoginAdvice(message).slice(message.length);
+    return new ReplyError(message + reword(advice));
+  };
   return {
     address,
+    advise,
     open(to, timeoutMs, done) {
       ServerConnection.open(to, loginCommands(credentials ?? {}), timeoutMs, tls).then(
-        (connection) => done(wireOf(connection)),
-        ({ reply, message }: ConnectionError) => done(reply ?? new NoReply(message)),
+        (connection) => done(wireOf(connection, reword)),
+        ({ reply, message }: ConnectionError) =>
+          done(reply ? advise(reply) : new NoReply(reword(message))),
       );
     },
   };
 }
 
-function wireOf(connection: ServerConnection): Wire {
+function wireOf(connection: ServerConnection, reword: (text: string) => string): Wire {
   return {
     get isOpen() {
       return connection.isOpen;
@@ -40,7 +55,7 @@ function wireOf(connection: ServerConnection): Wire {
     read(timeoutMs, done) {
       connection
         .receiveBytes(timeoutMs)
-        .then(done, ({ message }: Error) => done(new NoReply(message)));
+        .then(done, ({ message }: Error) => done(new NoReply(reword(message))));
     },
     close: () => connection.close(),
   };

@@ -1,13 +1,13 @@
 // `slotmesh aof check`: puts the report on a folder into words.
 
 import { checkFolder, type FileReport, type FolderReport } from '@slotmesh/aof';
+import { locate, PART, Source } from '@slotmesh/cluster/internal';
 import { type CommandTable, isWord } from '@slotmesh/command-table';
 import { Config } from '@slotmesh/node';
 import { type Arguments, latin1 } from '@slotmesh/resp';
 import { DirectiveError } from '@slotmesh/server';
 import { UsageError } from '../errors.ts';
 import { ExitCode, type Outcome, shellWord } from './outcome.ts';
-import { locate, PART, Source } from './source.ts';
 import { timeText } from './time.ts';
 
 const NAME_BYTES_SHOWN_MAX = 40;

@@ -2,6 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import type { RestoreOptions } from '@slotmesh/aof';
+import { SourceError } from '@slotmesh/cluster/internal';
 import { printable } from '@slotmesh/connect';
 import { UsageError } from '../errors.ts';
 import { check } from './check.ts';
@@ -68,7 +69,11 @@ export async function main(args: readonly string[]): Promise<void> {
       `${printable(line.values.json ? JSON.stringify(json) : lines.join('\n'))}\n`,
     );
     process.exitCode = exitCode;
-  } catch (error) {
+  } catch (thrown) {
+    const error =
+      thrown instanceof SourceError
+        ? new Failure(thrown.message, thrown.isDamage ? ExitCode.damage : ExitCode.usage)
+        : thrown;
     const isFileError = error instanceof Error && 'syscall' in error;
     if (!(error instanceof Failure || isFileError)) throw error;
     if (line.values.json)

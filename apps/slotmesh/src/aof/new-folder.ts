@@ -16,8 +16,8 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { checkFolder, formatManifest, type RestorePlan } from '@slotmesh/aof';
+import { Source } from '@slotmesh/cluster/internal';
 import { ExitCode, Failure } from './outcome.ts';
-import { Source } from './source.ts';
 
 /** A mounted volume has this folder from the start. */
 const OF_THE_FILE_SYSTEM = 'lost+found';

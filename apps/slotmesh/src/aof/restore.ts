@@ -10,9 +10,16 @@ import {
   type RestorePlan,
   type RestoreRefusal,
 } from '@slotmesh/aof';
+import {
+  DEFAULT_FOLDER,
+  DEFAULT_STEM,
+  type Location,
+  locate,
+  PART,
+  Source,
+} from '@slotmesh/cluster/internal';
 import { refuseUsedTarget, writeFolder } from './new-folder.ts';
 import { ExitCode, Failure, type Outcome, shellWord } from './outcome.ts';
-import { DEFAULT_FOLDER, DEFAULT_STEM, type Location, locate, PART, Source } from './source.ts';
 import { timeText } from './time.ts';
 
 type Limit = RestoreOptions['until'];

@@ -14,12 +14,12 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseManifest, planRestore, type RestorePlan } from '@slotmesh/aof';
+import { locate, Source } from '@slotmesh/cluster/internal';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { commandsOf, resp, SealedFile } from '../../../../packages/aof/test/support/files.ts';
 import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { main } from '../../src/aof/main.ts';
 import { writeFolder } from '../../src/aof/new-folder.ts';
-import { locate, Source } from '../../src/aof/source.ts';
 import { Program } from '../support/program.ts';
 
 const FOLDER = 'old/appendonlydir';

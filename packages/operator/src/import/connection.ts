@@ -117,7 +117,8 @@ export class Connection {
       try {
         const reply = this.#failure ?? this.#decoder.next();
         if (reply === undefined) return;
-        replies.push(reply);
+        const advised = reply instanceof ReplyError ? this.#access.advise?.(reply) : undefined;
+        replies.push(advised ?? reply);
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error;
         this.#fail(new NoReply(`not a reply of a Redis server: ${error.message}`));

@@ -3,10 +3,11 @@
 import { keyCountOf } from '@slotmesh/slot-migration';
 import type { ImportRecord } from '@slotmesh/slot-migration/internal';
 import { Disruption, ImportError, refuse, retry } from './errors.ts';
-import { planFileImport, RdbFile } from './file/file-import.ts';
+import { planFileImport } from './file/file-import.ts';
+import { FileSource } from './file/file-source.ts';
 import { finish, type ImportPlan, type Job, REPLICAS_MS_MAX } from './job.ts';
 import { hasFenced, planLiveImport } from './live/live-import.ts';
-import type { ImportCommand, ImportFile, ImportHost } from './ports.ts';
+import type { ImportCommand, ImportFile, ImportHost, OpenFiles } from './ports.ts';
 import { requireImporters } from './preflight.ts';
 import { Fence } from './source/fence.ts';
 import { laterWrites } from './source/later-writes.ts';
@@ -25,6 +26,7 @@ export class Import {
   readonly #command: ImportCommand;
   readonly #job: Job;
   readonly #source: Source | null;
+  #files: OpenFiles | null = null;
 
   constructor(command: ImportCommand, { time, cluster, output, uniqueId }: ImportHost) {
     const notedAtMs = new Map<string, number>();
@@ -59,6 +61,7 @@ export class Import {
   close(): void {
     this.#job.target.close();
     this.#source?.close();
+    this.#files?.close();
   }
 
   *#plan(): Task<ImportPlan> {
@@ -83,7 +86,7 @@ export class Import {
       return { lines: [`1. Finish the interrupted cut-over from ${decided.source}.`], start };
     }
     if (aborts) return yield* this.#planAbort(shards);
-    const source = this.#source ?? new RdbFile(from as ImportFile);
+    const source = this.#source ?? this.#open(from as ImportFile);
     const hasKeys = shards.some(({ info }) => keyCountOf(info) > 0);
     const finished = done.find((one) => one.source === source.name);
     if (unfinished.length === 0 && hasKeys && finished !== undefined) {
@@ -96,6 +99,11 @@ export class Import {
     return yield* source instanceof Source
       ? planLiveImport(job, shards, source, this.#command)
       : planFileImport(job, shards, source);
+  }
+
+  #open(file: ImportFile): FileSource {
+    this.#files = file.open();
+    return new FileSource(this.#files);
   }
 
   /** Null if the source still has the data that were verified. */

@@ -40,6 +40,8 @@ export interface ImportResult {
   readonly keysCopiedAgain?: number;
   /** Large values whose last content has not been compared. */
   readonly valuesNotCompared?: number;
+  /** Those of append-only files. They run after the comparison. */
+  readonly commandsRun?: number;
   /** From the fence until the cluster serves clients. */
   readonly writesStoppedMs?: number;
 }

@@ -1,5 +1,6 @@
 // What an import needs from the program that runs it: time, connections, files and a place for its output.
 
+import type { AofFiles, Manifest } from '@slotmesh/aof';
 import type { ReplyError } from '@slotmesh/resp';
 import type { NodeAddress, NoReply } from '@slotmesh/slot-migration';
 import type { Command } from '@slotmesh/slot-migration/internal';
@@ -14,6 +15,8 @@ export interface ImportAccess {
     timeoutMs: number,
     done: (result: Wire | NoReply | ReplyError) => void,
   ): void;
+  /** Adds the advice for this side to an error of a server. */
+  advise?(error: ReplyError): ReplyError;
 }
 
 /** An open connection. Bytes that are not read hold the server back. */
@@ -26,13 +29,23 @@ export interface Wire {
   close(): void;
 }
 
-/** A file that is imported. */
+/** An RDB file, or an append-only file or folder. */
 export interface ImportFile {
   readonly path: string;
-  /** Its name with a hash of its content, so that another file under the same name is another source. */
-  identify(): string;
-  /** Each chunk is valid until the next. */
-  chunks(): Iterable<Uint8Array>;
+  /** @throws ImportError */
+  open(): OpenFiles;
+}
+
+/** The files as they were when they were opened. A read that finds other bytes throws an `ImportError`. */
+export interface OpenFiles extends AofFiles {
+  /** With a hash of the content. */
+  readonly name: string;
+  /** A single file is listed as the base. */
+  readonly manifest: Manifest;
+  readonly isSingle: boolean;
+  /** @throws ImportError if the path leads to other content by now */
+  requireUnchanged(): void;
+  close(): void;
 }
 
 /** What the operator sees. */

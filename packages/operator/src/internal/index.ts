@@ -45,6 +45,7 @@ export type {
   ImportFile,
   ImportHost,
   ImportOutput,
+  OpenFiles,
   Wire,
 } from '../import/ports.ts';
 export { StopSignal, type Task } from '../import/tasks.ts';

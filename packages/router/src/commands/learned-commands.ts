@@ -83,7 +83,8 @@ function keySpecOf(reply: Reply): KeySpec {
       return { kind: 'range', first: index, last: last < 0 ? last : index + last, step, flags };
     case 'index keynum': {
       const isPlain = Number(how.get('keynumidx')) === 0 && Number(how.get('firstkey')) === 1;
-      return isPlain && step === 1 ? { kind: 'counted', countAt: index, flags } : UNKNOWN;
+      if (!isPlain || !(step >= 1)) return UNKNOWN;
+      return { kind: 'counted', countAt: index, flags, ...(step > 1 && { step }) };
     }
     case 'keyword range': {
       if (step !== 1 || limit > 2 || last < -1 || last > 0) return UNKNOWN;

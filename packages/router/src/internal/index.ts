@@ -1,5 +1,6 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { readCommands } from '../commands/learned-commands.ts';
 export { hazardOf } from '../redirections/hazard.ts';
 export { ReplyEnd } from '../replies/reply-end.ts';
 export { readMemberList } from '../slots/member-list.ts';

@@ -1,11 +1,10 @@
-// The import { SlotSet } from '@slotmesh/crc16-slots';
+// The import of files: it checks them, copies their snapshot, compares the cluster with it, and runs the commands behind it.
 
-import { SlotSet } from '@slotmesh/crc16-slots';
+import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
 import { requirementText } from '@slotmesh/rdb/internal';
-import { textOf } from '@slotmesh/resp/internal';
+import { readCommands } from '@slotmesh/router/internal';
 import { databasesOf, type ImportRecord } from '@slotmesh/slot-migration/internal';
 import { extensionsOf } from '../../admin/extensions.ts';
-import { RdbCensus } from '../../backup/rdb-census.ts';
 import { ImportError, refuse, retry } from '../errors.ts';
 import { type FileKey, fileKeys } from '../file-keys.ts';
 import {
@@ -19,98 +18,119 @@ import {
 } from '../job.ts';
 import { dataDiffer, digestOf, readKeys, type Side, TARGET_GREETING } from '../key-states.ts';
 import { writeLibraries } from '../libraries.ts';
-import type { ImportFile } from '../ports.ts';
 import { checkRoom, type Load, megabytes } from '../preflight.ts';
 import { nameOf } from '../servers.ts';
 import { sendSnapshot } from '../snapshot-sender.ts';
 import { importCommand, type Shard } from '../target.ts';
 import { given, type StopSignal, type Task } from '../tasks.ts';
+import { CommandCensus } from './command-census.ts';
+import { offsetOf, sendCommands } from './command-sender.ts';
+import type { FileSource } from './file-source.ts';
 
 const KEYS_PER_BATCH = 500;
-
-export class RdbFile {
-  /** With a hash of its content, so that another file under the same name is another source. */
-  readonly name: string;
-  readonly census: RdbCensus = new RdbCensus(SlotSet.ALL);
-  readonly sizeBytes: number = 0;
-  readonly #file: ImportFile;
-
-  /** Reads the whole file. @throws ImportError */
-  constructor(file: ImportFile) {
-    this.#file = file;
-    this.name = file.identify();
-    try {
-      for (const chunk of this.chunks()) {
-        this.census.push(chunk);
-        this.sizeBytes += chunk.length;
-      }
-      this.census.end();
-    } catch (error) {
-      refuse(`${file.path} cannot be imported: ${(error as Error).message}`);
-    }
-  }
-
-  /** Each chunk is valid until the next. */
-  chunks(): Iterable<Uint8Array> {
-    return this.#file.chunks();
-  }
-
-  get load(): Load {
-    const { databaseMax, libraries } = this.census;
-    const nameIn = (code: Uint8Array) => /name=(\S+)/i.exec(textOf(code))?.[1];
-    return {
-      databaseMax,
-      parts: [{ slots: SlotSet.ALL, bytes: this.sizeBytes }],
-      libraries: new Map(libraries.map((code) => [nameIn(code) ?? '', code])),
-    };
-  }
-}
 
 /** Changes nothing. @throws ImportError, Disruption */
 export function* planFileImport(
   job: Job,
   shards: readonly Shard[],
-  file: RdbFile,
+  file: FileSource,
 ): Task<ImportPlan> {
-  const { target, output, disrupted } = job;
-  const { census, load } = file;
+  const { target, disrupted } = job;
+  const { census, commandCount, warnings } = file;
   if (shards.some(({ record }) => record?.state === 'fenced')) {
     refuse('an interrupted cut-over may have fenced its source. Finish it, or give --abort first');
   }
+  const needs = new CommandCensus(file, shards);
+  if (commandCount > 0) {
+    const [commands] = yield* target.channel.call(shards[0], [['COMMAND']]);
+    needs.read(readCommands(commands));
+  }
+  const { databaseMax, libraries } = needs;
+  const load: Load = {
+    databaseMax,
+    libraries,
+    parts: [{ slots: SlotSet.ALL, bytes: file.snapshotBytes }],
+  };
   for (const shard of shards) {
     const [modules] = yield* target.channel.call(shard, [['INFO', 'modules']]);
-    const lacking = [...census.extensions].find((name) => !extensionsOf(modules).includes(name));
+    const lacking = [...needs.extensions].find((name) => !extensionsOf(modules).includes(name));
     if (lacking)
       refuse(`the file has values of ${requirementText(lacking)}, which ${nameOf(shard)} lacks`);
   }
   const running = runningImport(shards);
   const resumed = running?.source === file.name ? running : null;
   const lines = [
-    `1. Copy ${census.keys} keys from ${file.name} to ${shards.map(nameOf).join(', ')}.`,
-    '2. Compare all values and expiry times with the file, and let the cluster serve clients.',
+    ...stepsOf(file, shards).map((step, i) => `${i + 1}. ${step}`),
     'The cluster refuses commands on keys until then. Later writes of the source are not in the file.',
+    ...warnings,
     ...(resumed === null ? yield* requireEmpty(target, shards, load.libraries) : []),
     ...(yield* checkRoom(target, shards, load)),
   ];
   const start = function* (signal: StopSignal) {
     const record = resumed ?? (yield* begin(job, signal, file.name, load.parts));
-    const verified = yield* retry(signal, disrupted, function* (progressed) {
-      const now = yield* target.shardsOf(record.id);
-      yield* writeLibraries(target.channel, now, load.libraries);
-      if (now.some((shard) => shard.record.parts[0].position === null)) {
-        output.step('Copy the keys');
-        yield* copy(job, signal, now, record, file);
-        progressed();
-      }
-      output.step('Compare all values and expiry times');
-      yield* compare(job, signal, now, file);
-      yield* target.replicate(now, importCommand('STATE', record.id, 'COPYING'), REPLICAS_MS_MAX);
-      return now;
+    const { filled, offset } = yield* retry(signal, disrupted, function* (progressed) {
+      yield* writeLibraries(target.channel, yield* target.shardsOf(record.id), libraries);
+      return yield* fill(job, signal, record, file, progressed);
     });
-    yield* finish(job, record.id, [0], verified);
-    return { text: 'The cluster has the data and serves clients', keysCompared: census.keys };
+    file.requireUnchanged();
+    yield* finish(job, record.id, [offset], filled);
+    for (const warning of warnings) job.output.note(warning);
+    const done = { text: 'The cluster has the data and serves clients', keysCompared: census.keys };
+    if (commandCount === 0) return done;
+    const text = `${done.text}. ${census.keys} keys were compared, and then ${commandCount} commands ran without an error`;
+    return { ...done, text, commandsRun: commandCount };
   };
   return { lines, start };
+}
+
+function stepsOf(file: FileSource, shards: readonly Shard[]): string[] {
+  const { name, census, commandCount } = file;
+  const route = `from ${name} to ${shards.map(nameOf).join(', ')}`;
+  const copy = `Copy ${census.keys} keys ${route}.`;
+  const compare = 'Compare all values and expiry times with the';
+  const serve = 'and let the cluster serve clients.';
+  if (commandCount === 0) return [copy, `${compare} file, ${serve}`];
+  const limits = 'The results of commands are not compared, and their memory is not estimated.';
+  return census.keys === 0
+    ? [`Send ${commandCount} commands ${route}, ${serve} ${limits}`]
+    : [
+        copy,
+        `${compare} snapshot.`,
+        `Run the ${commandCount} commands behind it, ${serve} ${limits}`,
+      ];
+}
+
+/** Each shard continues at its record. One that has run a command was compared before that. */
+function* fill(
+  job: Job,
+  signal: StopSignal,
+  record: ImportRecord,
+  file: FileSource,
+  progressed: () => void,
+): Task<{ filled: readonly Shard[]; offset: number }> {
+  const { target, output } = job;
+  const shards = yield* target.shardsOf(record.id);
+  const empty = shards.filter((shard) => shard.record.parts[0].position === null);
+  if (empty.length > 0) {
+    if (file.snapshotBytes > 0) output.step('Copy the keys');
+    yield* copy(job, signal, empty, record, file);
+    progressed();
+  }
+  const unchanged = shards.filter((shard) => offsetOf(shard) === 0);
+  if (unchanged.length > 0 && file.snapshotBytes > 0) {
+    output.step(
+      `Compare all values and expiry times${file.commandCount > 0 ? ' of the snapshot' : ''}`,
+    );
+    yield* compare(job, signal, unchanged, file);
+  }
+  if (file.commandCount > 0) output.step('Run the commands');
+  const offset = yield* sendCommands(job, signal, shards, file, (bytes) => {
+    progressed();
+    const copiedBytes = file.snapshotBytes + bytes;
+    output.status(`${megabytes(bytes)} of commands run`, { phase: 'copying', copiedBytes });
+  });
+  yield* target.replicate(shards, importCommand('STATE', record.id, 'COPYING'), REPLICAS_MS_MAX);
+  return { filled: shards, offset };
 }
 
 function* copy(
@@ -118,29 +138,31 @@ function* copy(
   signal: StopSignal,
   shards: readonly Shard[],
   record: ImportRecord,
-  file: RdbFile,
+  file: FileSource,
 ): Task<void> {
   const loaded = (copiedBytes: number): void => {
-    const text = `${megabytes(copiedBytes)} of ${megabytes(file.sizeBytes)} copied`;
+    const text = `${megabytes(copiedBytes)} of ${megabytes(Math.max(copiedBytes, file.snapshotBytes))} copied`;
     output.status(text, { phase: 'copying', copiedBytes });
   };
-  const chunks = file.chunks()[Symbol.iterator]();
+  const chunks = file.snapshot()[Symbol.iterator]();
   yield* sendSnapshot({ access: target.access, shards, record, part: 0, signal, loaded }, () =>
     given(chunks.next().value ?? null),
   );
   yield* target.broadcast(shards, [importCommand('LOADED', record.id, 0, 'file', 0)]);
 }
 
-/** The cluster has each key of the file. If it has the same number of keys, it has no other. */
+/** The shards have each key of the snapshot that is theirs. If they have the same number of keys, they have no other. */
 function* compare(
   { target, output }: Job,
   signal: StopSignal,
   shards: readonly Shard[],
-  file: RdbFile,
+  file: FileSource,
 ): Task<void> {
   const side = { channel: target.channel, owners: shards, greeting: TARGET_GREETING };
   let keysCompared = 0;
-  for (const keys of fileKeys(file.chunks())) {
+  const slots = shards.reduce((sum, shard) => sum.union(shard.slots), SlotSet.EMPTY);
+  for (const batch of fileKeys(file.snapshot())) {
+    const keys = batch.filter(({ key }) => slots.has(keySlotOfRange(key, 0, key.length)));
     for (const database of new Set(keys.map((one) => one.database))) {
       const own = keys.filter((one) => one.database === database);
       for (let i = 0; i < own.length; i += KEYS_PER_BATCH) {

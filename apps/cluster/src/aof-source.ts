@@ -13,9 +13,10 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { AofError, type AofFiles, type Manifest, parseManifest } from '@slotmesh/aof';
-import { ExitCode, Failure } from './outcome.ts';
 
+/** The default of `appenddirname`. */
 export const DEFAULT_FOLDER = 'appendonlydir';
+/** The default of `appendfilename`. */
 export const DEFAULT_STEM = 'appendonly.aof';
 /** The name of a base or an incremental file. */
 export const PART: RegExp = /\.\d+\.(base\.rdb|base\.aof|incr\.aof)$/;
@@ -23,6 +24,17 @@ const MANIFEST = '.manifest';
 const CHUNK_BYTES: number = 1024 * 1024;
 /** A rewrite may end between reading the manifest and opening its files. */
 const ATTEMPTS_MAX = 10;
+
+/** The files cannot be found or read. The message is the line to print. */
+export class SourceError extends Error {
+  override readonly name = 'SourceError';
+  readonly isDamage: boolean;
+
+  constructor(message: string, { isDamage = false }: { readonly isDamage?: boolean } = {}) {
+    super(message);
+    this.isDamage = isDamage;
+  }
+}
 
 /** A manifest or a single file. */
 export interface Location {
@@ -49,10 +61,11 @@ function namesIn(folder: string): string[] {
   }
 }
 
+/** Takes a file, a manifest, its folder, or a server's `dir`. @throws SourceError */
 export function locate(given: string): Location {
   const path = resolve(given);
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new Failure(`${path} does not exist`, ExitCode.usage);
+  if (stats === undefined) throw new SourceError(`${path} does not exist`);
   if (stats.isFile()) return { path, isSingle: !path.endsWith(MANIFEST), folderName: null };
   const usual = join(path, DEFAULT_FOLDER);
   const inner = readdirSync(path).map((name) => join(path, name));
@@ -60,7 +73,7 @@ export function locate(given: string): Location {
     const [manifest, ...others] = folders.flatMap(manifestsIn);
     if (others.length > 0) {
       const all = [manifest, ...others].join(', ');
-      throw new Failure(`${path} has several manifests. Name one of ${all}`, ExitCode.usage);
+      throw new SourceError(`${path} has several manifests. Name one of ${all}`);
     }
     if (manifest === undefined) continue;
     const folderName = dirname(manifest) === path ? null : basename(dirname(manifest));
@@ -69,9 +82,10 @@ export function locate(given: string): Location {
   const single = join(path, DEFAULT_STEM);
   if (existsSync(single)) return { path: single, isSingle: true, folderName: null };
   const orphaned = [path, usual].find((folder) => namesIn(folder).some((name) => PART.test(name)));
-  if (orphaned === undefined) throw new Failure(`${path} has no append-only file`, ExitCode.usage);
-  throw new Failure(
+  if (orphaned === undefined) throw new SourceError(`${path} has no append-only file`);
+  throw new SourceError(
     `${orphaned} has no manifest. Write ${DEFAULT_STEM}${MANIFEST} with a line "file NAME seq N type b" for the newest base, and one with "type i" for each incremental file that continues it`,
+    { isDamage: true },
   );
 }
 
@@ -95,8 +109,9 @@ export class Source implements AofFiles {
     } catch (error) {
       this.close();
       if (!(error instanceof AofError)) throw error;
-      throw new Failure(
+      throw new SourceError(
         `${path}: ${error.message}. A start would be refused until it is corrected`,
+        { isDamage: true },
       );
     }
   }
@@ -142,7 +157,7 @@ export class Source implements AofFiles {
     for (let at = start; at < end; ) {
       const length = readSync(file.descriptor, buffer, 0, Math.min(buffer.length, end - at), at);
       if (length === 0) {
-        throw new Failure(`${name} was cut while it was read. Try again`, ExitCode.usage);
+        throw new SourceError(`${name} was cut while it was read. Try again`);
       }
       yield buffer.subarray(0, length);
       at += length;

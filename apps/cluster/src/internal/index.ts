@@ -1,0 +1,11 @@
+// For the other packages of slotmesh. This entry may change in any release.
+
+export {
+  DEFAULT_FOLDER,
+  DEFAULT_STEM,
+  type Location,
+  locate,
+  PART,
+  Source,
+  SourceError,
+} from '../aof-source.ts';
