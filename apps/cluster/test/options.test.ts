@@ -58,7 +58,7 @@ it.each([
   ['rebalance h:1 --watch --interval 5', { watch: { intervalMs: 5000, startPercent: 10 } }],
   ['call h:1 LRANGE list 0 -1 --json', { words: ['LRANGE', 'list', '0', '-1'], only: null }],
   ['call h:1 --only replicas -- ECHO --json', { words: ['ECHO', '--json'], only: 'replicas' }],
-  ['import h:1 --from dump.rdb', { from: 'dump.rdb', cutsOver: false }],
+  ['import h:1 --from dump.rdb', { from: { path: 'dump.rdb' }, cutsOver: false }],
   ['import h:1 --abort', { from: undefined, aborts: true }],
   ['import h:1 --from old:2 --cut-over --stop-limit 0.5', { cutsOver: true, stopMsMax: 500 }],
   ['import h:1 -a ours --from old:2', { from: { address: { port: 2 }, credentials: undefined } }],

@@ -28,13 +28,14 @@ export interface Side {
 export function accessTo(
   { address, credentials, tls }: Side,
   reword: (text: string) => string = String,
-): ImportAccess {
+): ImportAccess & Side {
   const advise = ({ message }: ReplyError) => {
     const advice = withLoginAdvice(message).slice(message.length);
     return new ReplyError(message + reword(advice));
   };
   return {
     address,
+    credentials,
     advise,
     open(to, timeoutMs, done) {
       ServerConnection.open(to, loginCommands(credentials ?? {}), timeoutMs, tls).then(

@@ -63,6 +63,12 @@ it.each([
   ['an open MULTI', RDB + resp('INCR a, MULTI, INCR a'), '101', 'inside the transaction'],
   ['the mark of a transfer', RDB + 'f'.repeat(40), '100', 'last 40 bytes'],
   ['a key that was renewed', RDB + resp('PEXPIREAT a 5, INCR a, PERSIST a'), '101', 'Done'],
+  [
+    'a search index',
+    RDB + resp('FT.CREATE books SCHEMA t TEXT, INCR a'),
+    '101',
+    'skips the search index "books"',
+  ],
   ['flushes', RDB + resp('FLUSHALL, SELECT 1, MSET a 1 b 2, SWAPDB 0 1'), '1', 'Done'],
 ])('imports a file with %s', async (_, text, value, said) => {
   expect(await run(fileWith(text))).toContain(said);
@@ -81,6 +87,7 @@ it.each([
   ['slotmesh aof check', `${resp('SET a 1')}?${resp('SET a 2')}`],
   ['runs a script', resp('EVAL return 0')],
   ['the cluster lacks', resp('TS.ADD a 1 1')],
+  ['with its documents', resp('FT.DROPINDEX books DD')],
   ['wrong number', resp('SET a')],
   ['that servers write', resp('BLPOP a 0')],
   ['several shards', resp('SET a 1, RENAME a b')],

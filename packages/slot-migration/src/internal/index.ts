@@ -33,6 +33,7 @@ export {
   type ImportRecord,
   parseImportRecord,
 } from '../import/record.ts';
+export { indexChangeOf } from '../import/search-commands.ts';
 export { entryIn, isReached, ownEntryOf } from '../plan/cluster-view.ts';
 export { groupSteps, withoutKeys } from '../plan/fix.ts';
 export { briefly, count } from '../plan/wording.ts';

@@ -5,6 +5,7 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { parseFunctionPayload, RdbError } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
 import { isWord, textOf } from '@slotmesh/resp/internal';
+import { indexChangeOf } from '@slotmesh/slot-migration/internal';
 import { refuse } from '../errors.ts';
 import type { Shard } from '../target.ts';
 import type { FileSource } from './file-source.ts';
@@ -14,6 +15,8 @@ const CROSSES = 'uses keys of several shards, so it needs a single shard';
 /** A shard runs its own part of these. */
 const SPLIT = ['del', 'unlink', 'mset', 'msetnx'];
 const WORD_BYTES_MAX = 128;
+/** Further search indexes are not named. */
+const SKIPPED_MAX = 1000;
 
 /** It begins with the facts of the snapshot. */
 export class CommandCensus {
@@ -21,6 +24,8 @@ export class CommandCensus {
   readonly extensions: Set<string>;
   /** As they are after the last command. The shards skip FUNCTION. */
   readonly libraries: Map<string, Uint8Array> = new Map();
+  /** What the shards leave out, because it changes no key. */
+  readonly skipped: Set<string>;
   readonly #source: FileSource;
   readonly #shards: readonly Shard[];
   readonly #found = new FoundKeys();
@@ -32,6 +37,7 @@ export class CommandCensus {
     this.#shards = shards;
     this.databaseMax = source.census.databaseMax;
     this.extensions = new Set(source.census.extensions);
+    this.skipped = new Set(source.census.skipped);
     for (const code of source.census.libraries) this.#addLibrary(code);
   }
 
@@ -52,7 +58,7 @@ export class CommandCensus {
   /** Returns why the command cannot be imported. */
   #take(table: CommandTable, args: Arguments): string | null {
     const command = table.resolve(args);
-    if (command === null) return 'is a command that the cluster lacks';
+    if (command === null) return this.#skip(args);
     const { fullName: name, flags } = command;
     if (!command.accepts(args.count)) return 'has a wrong number of arguments';
     if ((flags & CommandFlag.script) !== 0)
@@ -77,6 +83,20 @@ export class CommandCensus {
     if (this.#shards.length === 1 || SPLIT.includes(name)) return null;
     findKeys(command, args, this.#found);
     return this.#crossesShards(args) || (name === 'sort' && readsOtherSlots(args)) ? CROSSES : null;
+  }
+
+  #skip(args: Arguments): string | null {
+    const change = indexChangeOf(args);
+    if (change === 'deletion') return 'drops a search index with its documents';
+    if (change === null && !isWord(args, 0, 'BLESS')) return 'is a command that the cluster lacks';
+    const isNamed =
+      /create/i.test(wordOf(args, 0)) && args.count > 1 && this.skipped.size < SKIPPED_MAX;
+    this.skipped.add(
+      isNamed
+        ? `the search index ${JSON.stringify(wordOf(args, 1))}`
+        : wordOf(args, 0).toUpperCase(),
+    );
+    return null;
   }
 
   #crossesShards(args: Arguments): boolean {

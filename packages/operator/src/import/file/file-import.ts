@@ -18,7 +18,7 @@ import {
 } from '../job.ts';
 import { dataDiffer, digestOf, readKeys, type Side, TARGET_GREETING } from '../key-states.ts';
 import { writeLibraries } from '../libraries.ts';
-import { checkRoom, type Load, megabytes } from '../preflight.ts';
+import { checkRoom, type Load, listed, megabytes } from '../preflight.ts';
 import { nameOf } from '../servers.ts';
 import { sendSnapshot } from '../snapshot-sender.ts';
 import { importCommand, type Shard } from '../target.ts';
@@ -63,6 +63,9 @@ export function* planFileImport(
     ...stepsOf(file, shards).map((step, i) => `${i + 1}. ${step}`),
     'The cluster refuses commands on keys until then. Later writes of the source are not in the file.',
     ...warnings,
+    ...(needs.skipped.size > 0
+      ? [`The import skips ${listed([...needs.skipped])}. All keys are copied.`]
+      : []),
     ...(resumed === null ? yield* requireEmpty(target, shards, load.libraries) : []),
     ...(yield* checkRoom(target, shards, load)),
   ];

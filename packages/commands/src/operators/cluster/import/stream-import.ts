@@ -9,7 +9,7 @@ import {
   DEFAULT_COMMAND_LIMITS,
   ProtocolError,
 } from '@slotmesh/resp';
-import type { ImportPosition } from '@slotmesh/slot-migration/internal';
+import { type ImportPosition, indexChangeOf } from '@slotmesh/slot-migration/internal';
 import { ArgumentQueue } from '../../../bytes/argument-queue.ts';
 import { copyOf, integerOf, isWord, latin1 } from '../../../bytes/bytes.ts';
 import { CommandBuffer } from '../../../bytes/command-buffer.ts';
@@ -21,7 +21,6 @@ import type { ImportTransfer } from '../../../services/import-state.ts';
 import { targetDatabase } from '../../../services/named-databases.ts';
 import { innerSession } from '../../../sessions/inner-session.ts';
 import { failure, wrongPosition } from './errors.ts';
-import { isIndexDefinition } from './search-commands.ts';
 
 /** The source has accepted these commands, so the limits for clients do not apply. */
 const LIMITS = {
@@ -127,7 +126,10 @@ export class StreamImport implements ImportTransfer {
     if (command === null && slotFlushesOf(args) !== null) {
       throw wrongPosition('the source has emptied slots');
     }
-    if (command === null && (isEvictionHint(args) || isIndexDefinition(args))) return;
+    if (command === null && indexChangeOf(args) === 'deletion') {
+      throw wrongPosition('the source has dropped a search index with its documents');
+    }
+    if (command === null && (isEvictionHint(args) || indexChangeOf(args) !== null)) return;
     if (command === null) throw failure(unknownCommandText(table, args));
     const { fullName, flags } = command;
     if (!command.accepts(args.count) || (flags & CommandFlag.script) !== 0) {
