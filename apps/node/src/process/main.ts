@@ -203,6 +203,8 @@ function placeOf({ lineNumber, line, source }: ConfigFileError): string {
 function shownLine(line: string): string {
   const [name = ''] = /^[\w-]+\s+/.exec(line) ?? [];
   if (/^user\s/i.test(name)) return line;
+  // As redis-server, and as our releases: a quote that is not closed is shown.
+  if (/^requirepass "[^"]*$/.test(line)) return line;
   const shown = /^slotmesh-join\s/i.test(name) ? '***' : withoutPassword(line);
   return shown.startsWith('***') ? name + shown : shown;
 }
