@@ -23,6 +23,7 @@ const OWN_VALUES: Table = {
   'slot-migration': ['SlotRangeError'],
   'apps/cluster': [
     'AdminError',
+    'AofError',
     'ConnectionError',
     'ImportError',
     'Stopped',
@@ -33,7 +34,14 @@ const OWN_VALUES: Table = {
   'apps/dashboard': ['ConnectionError'],
   'apps/node': ['ConfigFileError', 'ListenError', 'StartError', 'TlsError'],
   'apps/proxy': ['LineError', 'OptionError', 'TlsError'],
-  'apps/slotmesh': ['AofError', 'ConnectionError', 'FileLockedError', 'ListenError', 'OptionError'],
+  'apps/slotmesh': [
+    'AofError',
+    'ConnectionError',
+    'FileLockedError',
+    'ListenError',
+    'OptionError',
+    'SourceError',
+  ],
 };
 
 /** `instanceof` takes a class of another package only if the class calls `recognizeCopies`, or the table allows it. */
