@@ -13,6 +13,9 @@ import { CLONE_RULES } from './faults/clones.ts';
 import type { Fault } from './faults/fault.ts';
 import { VOLUME_RULES } from './faults/volumes.ts';
 import type { RecordedWorld } from './history/history.ts';
+import { ImportRun } from './import-runs/import-run.ts';
+import { IMPORT_RULES } from './import-runs/rules.ts';
+import { forImport, importFault, withImportRows } from './import-runs/settings.ts';
 import { JoinRun } from './join-runs/join-run.ts';
 import { JOIN_RULES } from './join-runs/rules.ts';
 import { forJoin, joinFault, withJoinRows } from './join-runs/settings.ts';
@@ -58,7 +61,7 @@ export interface JudgedRun {
   audit(phases: Phases): Story;
 }
 
-export const JUDGES: Readonly<Record<Judge | 'join', JudgeEntry>> = {
+export const JUDGES: Readonly<Record<Judge | 'join' | 'import', JudgeEntry>> = {
   nodes: {
     rules: CUSTODY_RULES,
     settings: (drawn, given) => ({ ...drawn, ...given }),
@@ -90,11 +93,19 @@ export const JUDGES: Readonly<Record<Judge | 'join', JudgeEntry>> = {
     drawFault: joinFault,
     start: (world) => new JoinRun(withServers(world)),
   },
+  import: {
+    rules: IMPORT_RULES,
+    tables: withImportRows,
+    settings: forImport,
+    drawFault: importFault,
+    start: (world) => new ImportRun(withServers(world)),
+  },
 };
 
-/** `join` is an option of its own, because released programs rely on the values of `judge`. */
-export function judgeOf({ judge = 'nodes', join }: Partial<SimulationOptions>): JudgeEntry {
-  return JUDGES[join ? 'join' : judge];
+/** `join` and `import` are options of their own, because released programs rely on the values of `judge`. */
+export function judgeOf(options: Partial<SimulationOptions>): JudgeEntry {
+  if (options.import) return JUDGES.import;
+  return JUDGES[options.join ? 'join' : (options.judge ?? 'nodes')];
 }
 
 function withServers(world: World): ClusterWorld {

@@ -76,6 +76,8 @@ export interface SimulationOptions {
   readonly judge?: Judge;
   /** In place of a `judge`: blank nodes with `--join` must found, heal and scale their cluster by themselves. */
   readonly join?: boolean;
+  /** In place of a `judge`: `slotmesh import` fills the cluster from further servers, and clients ask Sentinel ports. */
+  readonly import?: boolean;
   readonly nodes: number;
   /** The only node runs without cluster mode. The judge `disk` sets it. */
   readonly standalone?: boolean;
@@ -144,6 +146,7 @@ export const OPTION_RULES: OptionRules<SimulationOptions> = {
   busyThresholdMs: option.amount,
   databases: option.amount,
   join: option.flag,
+  import: option.flag,
   standalone: option.flag,
   codec: option.flag,
   secret: option.flag,

@@ -138,6 +138,7 @@ export interface Settings
       SimulationOptions,
       | 'judge'
       | 'join'
+      | 'import'
       | 'nodes'
       | 'voters'
       | 'faultyMs'
@@ -194,7 +195,8 @@ export function optionsWith(
     cluster: { ...optionsOf(seed, { ...base, ...given }).cluster, nodeTimeoutMs },
   };
   // These judges make all other nodes replicas.
-  const hasShards = given.judge === 'disk' || given.judge === 'durable' || given.join === true;
+  const hasShards =
+    given.judge === 'disk' || given.judge === 'durable' || given.join || given.import;
   const shards = hasShards && voters !== undefined && { voters };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster, ...shards }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
@@ -204,6 +206,9 @@ export function optionsWith(
   }
   if (drawn.join && (drawn.judge !== undefined || drawn.configured)) {
     throw new SettingsError("'join' has a judge of its own, and draws no configuration");
+  }
+  if (drawn.import && (drawn.judge !== undefined || drawn.join || drawn.configured)) {
+    throw new SettingsError("'import' has a judge of its own, and draws no configuration");
   }
   const isDurable = drawn.judge === 'durable';
   if (given.durable !== undefined && !isDurable) {

@@ -133,6 +133,7 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       'singleShard',
     ),
     flag('join', "'on', in place of --judge: a cluster that runs itself", SWITCH, 'join'),
+    flag('import', "'on', in place of --judge: imports and Sentinel clients", SWITCH, 'import'),
     flag('nodes', 'nodes', NODES, 'nodes'),
     flag('voters', 'nodes that own slots', NODES, 'voters'),
     flag('databases', 'cluster-databases, for --judge clients', whole(1, 16), 'databases'),

@@ -41,6 +41,7 @@ Examples
   ${COMMAND} --seeds 1000 --judge disk        only the runs with append-only files
   ${COMMAND} --seeds 1000 --judge durable     only the runs with durable writes
   ${COMMAND} --seeds 1000 --join on           only the runs of a cluster that runs itself
+  ${COMMAND} --seeds 1000 --import on         only the runs with imports and Sentinel clients
   ${COMMAND} --minutes 10 --until-failure --shrink
   ${COMMAND} --seed 7 --brief                 one run, without its messages
   ${COMMAND} --seed 7 --quiet --export run.msgpack
@@ -67,7 +68,7 @@ export function helpText(): string {
   const isOwn = (row: object): boolean => !common.has(row);
   const ofJudges = Object.entries(JUDGES).flatMap(([name, judge]) => {
     const { faults, operators, invariants } = judge.tables?.(REGISTRY) ?? REGISTRY;
-    const flag = name === 'join' ? '--join on' : `--judge ${name}`;
+    const flag = name === 'join' || name === 'import' ? `--${name} on` : `--judge ${name}`;
     const actors = named([...faults, ...operators].filter(isOwn));
     const rules = [...Object.entries(judge.rules), ...named(invariants.filter(isOwn))];
     return [...table(`Faults and actions of ${flag}`, actors), ...table(`Rules of ${flag}`, rules)];
@@ -244,6 +245,7 @@ function kindsOfRuns({ given: { settings }, base }: Context): Omit<SeedTask, 'se
     { judge: 'disk' },
     { judge: 'durable' },
     { join: true },
+    { import: true },
   ];
   return [settings, ...(isOpen ? others : [])].map((one) => ({ settings: one, base }));
 }

@@ -58,7 +58,8 @@ export class ClusterWorld implements RecordedWorld {
     const { delay } = options;
     this.network = new SimulatedNetwork({ time, dice: this.dice('network'), codec, delay });
     const failed = (error: unknown): void => this.fail(error);
-    if (!options.standalone) this.observe(...this.history.observers(keepsLeases));
+    if (!options.standalone && !options.import)
+      this.observe(...this.history.observers(keepsLeases));
     this.observe(this.custody);
     this.#surroundings = {
       ...{ options, time, codec, failed, network: this.network, hash },

@@ -86,7 +86,7 @@ export class SimulatedNode implements SimNode {
   pod: Pod | null = null;
   readonly disks: readonly NodeDisk[];
   /** Without cluster mode: a table in which the node owns all slots. */
-  readonly #loneTable: Topology | null;
+  #loneTable: Topology | null;
   readonly #world: NodeSurroundings;
   #options: Partial<ClusterOptions>;
   /** The present life, or the last one. */
@@ -139,6 +139,7 @@ export class SimulatedNode implements SimNode {
     const { options, time, network, tell, note, hash, usedSlots } = this.#world;
     this.place = place;
     this.hasLoaded = false;
+    if (this.pod?.directives['cluster-enabled'] === 'no') this.#loneTable ??= loneTable(place);
     const program = new NodeProcess(time, this);
     network.processStarted(program, this);
     const saved = this.disk.read(NODES_FILE);

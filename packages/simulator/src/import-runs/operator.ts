@@ -1,0 +1,184 @@
+// The person who moves the data in. They run the tool until it succeeds, and do only what it or the manual advises.
+
+import type { ImportFile } from '@slotmesh/operator/internal';
+import { firstFault, type Verdict } from '../invariants/invariant.ts';
+import type { Dice } from '../random.ts';
+import type { Story } from '../story.ts';
+import type { Place } from '../world/contract.ts';
+import { DATA_FILE } from '../world/node-host.ts';
+import type { Applications } from './applications.ts';
+import { auditImport } from './audit.ts';
+import { imageOf } from './data.ts';
+import { demand } from './rules.ts';
+import { importStateOf, type Scene } from './scene.ts';
+import { isAnswering } from './side.ts';
+import { isFenced } from './source.ts';
+import { type Order, ToolRun } from './tool-run.ts';
+
+/** Longer than the faults and the patience of the tool. */
+export const PATIENCE_MS = 150_000;
+/** Without faults, one run may end with advice. The next one follows it. */
+const CALM_FAILURES_MAX = 1;
+
+type Purpose = 'follow' | 'cut over' | 'abort';
+
+export class ImportOperator {
+  /** The latest run of the tool. */
+  run: ToolRun | null = null;
+  readonly #scene: Scene;
+  readonly #applications: Applications;
+  readonly #dice: Dice;
+  #file: ImportFile | null = null;
+  #liftCommand: string[] | undefined;
+
+  constructor(scene: Scene, applications: Applications) {
+    this.#scene = scene;
+    this.#applications = applications;
+    this.#dice = scene.world.dice('import operator');
+  }
+
+  /** Stops the applications, saves the source, and ends it. */
+  *takeFile(): Story {
+    const { source, images } = this.#scene;
+    const [primary] = source.primaries;
+    const size = Math.round(this.#dice.logarithmic(2000, 200_000));
+    yield* this.#stopApplications();
+    yield (resume) => primary.send([['SAVE']], resume);
+    const bytes = primary.dataDisk.read(DATA_FILE) as Uint8Array;
+    const length = Math.ceil(bytes.length / size);
+    const chunks = () => Array.from({ length }, (_, i) => bytes.slice(i * size, (i + 1) * size));
+    this.#file = { path: DATA_FILE, identify: () => DATA_FILE, chunks };
+    images.push(imageOf(() => primary.server));
+    for (const node of source.nodes) {
+      node.stop('killed', this.#dice);
+      node.isKeptDown = true;
+    }
+  }
+
+  *#stopApplications(): Story {
+    const clients = this.#applications.clientsOf(this.#scene.source);
+    this.#applications.areStopped = true;
+    yield* until(() => (clients.some(({ isBusy }) => isBusy) ? 'a write has no reply' : null));
+  }
+
+  *moveIn(): Story {
+    const scene = this.#scene;
+    for (;;) {
+      yield* this.#cutOver();
+      scene.isCutOver = true;
+      scene.count(this.#file ? 'files imported' : `cut-overs from a ${scene.source.kind}`);
+      yield* auditImport(scene, this.#applications);
+      if (this.#file || !this.#wants('go-back', 0.8)) break;
+      yield* this.#goBack();
+    }
+    this.#applications.haveMoved = true;
+  }
+
+  #wants(fault: string, probability: number): boolean {
+    const scene = this.#scene;
+    return !scene.world.history.isHealed && scene.has(fault) && this.#dice.chance(probability);
+  }
+
+  *#cutOver(): Story {
+    const [scene, dice] = [this.#scene, this.#dice];
+    for (let failures = 0; ; yield dice.logarithmic(20, 600)) {
+      const isCalm = scene.world.history.isHealed;
+      if (isCalm) yield* until(() => scene.target.unrest());
+      this.#reviewDecision();
+      const isOpen = scene.decidedId === null;
+      if (isCalm && isOpen && !this.#file) yield* until(() => scene.source.unrest());
+      if (isOpen && !this.#file && this.#wants('follow', 0.5)) yield* this.#start('follow');
+      if (this.#wants('abort', 0.4)) yield* this.#start('abort');
+      const { ending, lines } = yield* this.#start('cut over');
+      const last = lines[lines.length - 1];
+      if (ending === 'done') return;
+      demand('I7', ending === 'DATA_DIFFER' && !scene.isTampered && last);
+      demand('I7', isCalm && ++failures > CALM_FAILURES_MAX && `the tool keeps failing: ${last}`);
+      if (/needs an empty cluster/.test(last) && isOpen) yield* this.#emptyCluster();
+      else if (ending === 'DATA_DIFFER' || /--abort/.test(last)) yield* this.#start('abort');
+    }
+  }
+
+  /** A FINISH that no shard has taken decides nothing. */
+  #reviewDecision(): void {
+    const scene = this.#scene;
+    if (scene.decidedId === null || scene.target.unrest() !== null) return;
+    const records = scene.target.nodes.map((node) => importStateOf(node).record);
+    if (records.some((one) => one?.state === 'done' && one.id === scene.decidedId)) return;
+    scene.decidedId = null;
+    scene.restartSource();
+  }
+
+  *#start(purpose: Purpose): Story<ToolRun> {
+    const [scene, dice] = [this.#scene, this.#dice];
+    const { world, source, target, beyondFence } = scene;
+    const order: Order = {
+      from: this.#file ?? this.#sourceAddress(),
+      cluster: (dice.shuffle(target.nodes).find(isAnswering) ?? target.nodes[0]).place,
+      cutsOver: purpose === 'cut over' && this.#file === null,
+      aborts: purpose === 'abort',
+      stopMsMax: world.history.isHealed ? 2000 : dice.pick([300, 2000, 2000]),
+    };
+    world.note('operator', `${purpose}: ${JSON.stringify(order)}`);
+    for (const node of source.nodes) {
+      if (node.isUp && node.replication.isLinkUp) beyondFence.delete(node);
+    }
+    yield (resume) => {
+      this.run = new ToolRun(scene, order, resume);
+      const { run } = this;
+      scene.tool = run;
+      if (purpose === 'follow') world.after(dice.logarithmic(50, 2000), () => run.stop());
+    };
+    const run = this.run as ToolRun;
+    scene.tool = null;
+    scene.count(`${purpose}: ${run.ending}`);
+    run.judgeFence();
+    this.#liftCommand = run.liftCommand ?? this.#liftCommand;
+    return run;
+  }
+
+  /** Any node stands for its primary or its cluster. */
+  #sourceAddress(): Place {
+    const [{ source }, dice] = [this.#scene, this.#dice];
+    const isAny = source.replicasLeadTo === null && dice.chance(0.3);
+    return source.addressOf(dice.pick(isAny ? source.nodes : source.primaries));
+  }
+
+  /** Lifts the fence with the printed command. The cluster keeps its data, which get stale. */
+  *#goBack(): Story {
+    const scene = this.#scene;
+    const { source, world } = scene;
+    yield this.#dice.logarithmic(10, 500);
+    world.note('operator', 'goes back to the source');
+    scene.isCutOver = false;
+    yield* until(() =>
+      firstFault(source.nodes, (node) => {
+        if (isAnswering(node) && this.#liftCommand) node.send([this.#liftCommand]);
+        return node.isUp && isFenced(node) && `the printed command leaves ${node.index} fenced`;
+      }),
+    );
+    scene.decidedId = null;
+    scene.restartSource();
+    yield this.#dice.logarithmic(10, 500);
+  }
+
+  *#emptyCluster(): Story {
+    const { target, world } = this.#scene;
+    world.note('operator', 'empties the cluster');
+    yield* until(() => {
+      const unrest = target.unrest();
+      if (unrest !== null) return unrest;
+      const full = target.primaries.filter(
+        (node) =>
+          !importStateOf(node).isActive &&
+          node.server.keyspace.databases.some(({ size }) => size > 0),
+      );
+      for (const node of full) node.send([['FLUSHALL']]);
+      return full.length === 0 ? null : 'the cluster has keys';
+    });
+  }
+}
+
+function* until(ask: () => Verdict): Story {
+  yield { rule: 'I7', withinMs: PATIENCE_MS, ask };
+}
