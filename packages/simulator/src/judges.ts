@@ -15,7 +15,7 @@ import { VOLUME_RULES } from './faults/volumes.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { ImportRun } from './import-runs/import-run.ts';
 import { IMPORT_RULES } from './import-runs/rules.ts';
-import { forImport, importFault, withImportRows } from './import-runs/settings.ts';
+import { forImport, withImportRows } from './import-runs/settings.ts';
 import { JoinRun } from './join-runs/join-run.ts';
 import { JOIN_RULES } from './join-runs/rules.ts';
 import { forJoin, joinFault, withJoinRows } from './join-runs/settings.ts';
@@ -97,7 +97,6 @@ export const JUDGES: Readonly<Record<Judge | 'join' | 'import', JudgeEntry>> = {
     rules: IMPORT_RULES,
     tables: withImportRows,
     settings: forImport,
-    drawFault: importFault,
     start: (world) => new ImportRun(withServers(world)),
   },
 };

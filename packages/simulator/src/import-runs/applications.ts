@@ -93,7 +93,7 @@ export class Applications {
   start(): void {
     const [scene, dice] = [this.#scene, this.#dice];
     const timers = new Timers(scene.world);
-    const everyMs = dice.logarithmic(4, 60);
+    const everyMs = dice.logarithmic(6, 60);
     timers.repeat(
       () => dice.exponential(scene.isCutOver || this.#writes > FREQUENT_WRITES ? 100 : everyMs),
       () => this.areStopped || this.#write(scene.source),

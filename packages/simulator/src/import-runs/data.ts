@@ -30,7 +30,7 @@ const LEDGERS: Readonly<Record<string, (key: string, mark: string) => string[]>>
   ranks: (key, mark) => ['ZINCRBY', key, '1', mark],
   stream: (key, mark) => ['XADD', key, '*', 'mark', mark],
 };
-const LARGE_NAMES = Array.from({ length: 5 }, (_, i) => `large${i}`);
+const LARGE_NAMES = Array.from({ length: 12 }, (_, i) => `large${i}`);
 const LARGE_BYTES = 40_000;
 const WIDE_ELEMENTS = 1500;
 /** No application writes `idle` or `extra`. */
@@ -56,7 +56,6 @@ export function firstKeys(group: Group, dice: Dice, isLarge: boolean): Commands 
   if (!isLarge) return small;
   const value = noise(dice, LARGE_BYTES);
   const large = LARGE_NAMES.map((name) => ['SET', key(name), value]);
-  if (group !== GROUPS[0]) return [...small, ...large];
   const words = Array.from({ length: WIDE_ELEMENTS }, (_, i) => [`${i}`, noise(dice, 80)]);
   const wide = [dice.pick(['HSET', 'ZADD', 'SADD', 'RPUSH']), key('wide'), ...words.flat()];
   return [...small, ...large, wide];

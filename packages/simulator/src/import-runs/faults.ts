@@ -18,11 +18,14 @@ const GENERAL_FAULTS = ['partition', 'pause', 'replication-cut'];
 // biome-ignore format: in their order
 const AMBUSHED_STEPS = ['BEGIN', 'PSYNC', 'SNAPSHOT', 'LOADED', 'STREAM', 'SCAN', 'STATE', 'CONFIG SET', 'CONFIG SET', 'FINISH', 'FINISH'];
 
+/** A cut-over takes less than a second, and faults have to meet it. */
+const EVERY_MS = { min: 500, max: 4000 };
+
 type Act = (scene: Scene, dice: Dice) => Strike | null;
 
 function striking(name: string, title: string, act: Act): Fault {
   const strike: Fault['strike'] = (world, _options, dice) => act(sceneOf(world), dice);
-  return { name, title, everyMs: { min: 700, max: 6000 }, draw: () => ({}), strike };
+  return { name, title, everyMs: EVERY_MS, draw: () => ({}), strike };
 }
 
 /** Without `act`, the run asks `Scene.has` for it. */
@@ -137,13 +140,13 @@ const differingKey = lasting('differing-key', 'a key in the cluster is changed',
       ['EXPIRE', keyOf(group, dice.pick(['idle', 'ranks', 'stream'])), '5000'],
     ]);
     scene.isTampered = true;
-    node.send(
-      [['CLIENT', 'IMPORT-SOURCE', 'ON'], ['SELECT', `${group.database}`], change],
-      (reply) => {
-        scene.world.note('differing-key', `${change.join(' ')}: ${reply}`, node);
-        if (reply === 'OK' || reply === 1) scene.count('keys made to differ');
-      },
-    );
+    scene.world.note('differing-key', change.join(' '), node);
+    // No client may write during an import. This stands for a command that is replayed wrongly.
+    importStateOf(node).isActive = false;
+    node.send([['SELECT', `${group.database}`], change], (reply) => {
+      if (reply === 'OK' || reply === 1) scene.count('keys made to differ');
+    });
+    importStateOf(node).isActive = true;
   };
   scene.ambushes.add(ambush);
   return { what: 'in each run of the tool', undo: () => scene.ambushes.delete(ambush) };
@@ -198,6 +201,7 @@ const LASTING = [
 export function importFaults(general: readonly Fault[]): Fault[] {
   const guarded = (row: Fault): Fault => ({
     ...row,
+    everyMs: EVERY_MS,
     strike: (world, ...rest) =>
       (mayStrikeCluster(sceneOf(world)) && row.strike?.(world, ...rest)) || null,
   });

@@ -16,7 +16,7 @@ import { type Scene, sceneOf } from './scene.ts';
 
 const LOOK_EVERY_MS = 20;
 /** Below the `maxmemory` of a source: enough for its backlog and its applications, and less than its large values. */
-const ROOM_BYTES = 400_000;
+const ROOM_BYTES = 300_000;
 
 export class ImportRun {
   readonly #scene: Scene;
@@ -57,8 +57,10 @@ export class ImportRun {
     const { source, world } = scene;
     const dice = world.dice('first keys');
     const isLimited = scene.has('memory-limit');
+    // They are read last, when a tool that trusts the earlier sizes asks for most.
+    const large = isLimited && GROUPS.at(-1);
     for (const group of GROUPS) {
-      const commands = firstKeys(group, dice, isLimited);
+      const commands = firstKeys(group, dice, group === large);
       for (let isStored = false; !isStored; yield LOOK_EVERY_MS) {
         yield (resume) =>
           source.primaryOf(group.slot).send(commands, (reply) => {

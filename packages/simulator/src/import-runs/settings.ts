@@ -1,7 +1,8 @@
 // What a seed decides in a run with imports. The options describe the cluster that imports; `Source` draws its own shape.
 
+import { drawActor } from '../driver.ts';
 import type { Fault } from '../faults/fault.ts';
-import type { ActorSetting, SimulationOptions } from '../options.ts';
+import type { SimulationOptions } from '../options.ts';
 import { stream } from '../random.ts';
 import type { Registry } from '../registry.ts';
 import { importFaults } from './faults.ts';
@@ -26,13 +27,6 @@ export function withImportRows({ faults, createWorld }: Registry): Registry {
   };
 }
 
-/** A cut-over takes about a second, and faults have to meet it. */
-export function importFault(seed: number, row: Fault): ActorSetting {
-  const dice = stream(seed, `options/import fault/${row.name}`);
-  const everyMs = row.everyMs === null ? 0 : Math.round(dice.logarithmic(700, 6000));
-  return { name: row.name, everyMs, options: row.draw(dice) };
-}
-
 /** Changes the options that a seed has drawn. */
 export function forImport(
   drawn: SimulationOptions,
@@ -54,7 +48,7 @@ export function forImport(
     ...((dice.chance(0.6) || durable) && {
       appendfsync: durable ? 'always' : dice.pick(['always', 'everysec'] as const),
     }),
-    faultyMs: dice.between(2000, 7000),
+    faultyMs: dice.between(1500, voters === 1 ? 5000 : 3500),
     cluster: {
       ...{ nodeTimeoutMs: dice.between(1000, 1500), lease: true, blacklistTtlS: 60 },
       ...{ replicaValidityFactor: 0, manualFailoverTimeoutMs: 2000, allowReplicaMigration: false },
@@ -73,7 +67,7 @@ export function forImport(
     disk: { minMs: Math.min(drawn.disk.minMs, 2), meanMs: Math.min(drawn.disk.meanMs, 3) },
     faults: importFaults(registry.faults)
       .filter(isDrawn)
-      .map((row) => importFault(seed, row)),
+      .map((row) => drawActor(seed, 'fault', row)),
     operators: { ...drawn.operators, actions: [] },
     ...given,
     directives: { 'slotmesh-writable-delay-ms': '0', ...given.directives },

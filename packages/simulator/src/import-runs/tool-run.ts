@@ -44,8 +44,6 @@ export class ToolRun implements RunningTool {
   readonly #program: VirtualProcess;
   readonly #signal = new StopSignal();
   readonly #ended: () => void;
-  /** To the source, without those of replication: Redis does not count their buffers. */
-  readonly #readers = new Set<VirtualSocket>();
   /** By slot. */
   readonly #followed = new Map<number, Server>();
   readonly #fenced = new Set<SimulatedNode>();
@@ -153,12 +151,13 @@ export class ToolRun implements RunningTool {
   #meter(socket: VirtualSocket, node: SimulatedNode): void {
     const { peer } = socket;
     const write = peer.write.bind(peer);
-    this.#readers.add(socket);
     peer.write = (bytes) => {
       write(bytes);
       if (peer.unsentBytes === 0) return;
-      const own = [...this.#readers].filter((one) => one.peer.isOpen && nodeAt(one) === node);
-      const unread = own.reduce((sum, one) => sum + one.peer.unsentBytes, 0);
+      // Neither counts the buffers of replicas.
+      const unread = [...node.server.processor.clients]
+        .filter(({ address, isReplica }) => address.startsWith(TOOL_HOST) && !isReplica)
+        .reduce((sum, { reply, transport }) => sum + reply.length + transport.outputBytes, 0);
       const problem = `${node.index} holds ${unread} bytes for the tool, and has room for ${roomOf(node)}`;
       this.#judge(() => demand('I4', unread > roomOf(node) && problem));
     };
@@ -173,7 +172,6 @@ export class ToolRun implements RunningTool {
     const isForeign = scene.source.unrelated.nodes.includes(node);
     demand('I3', isForeign && /PSYNC|CONFIG SET/.test(step) && `it gets ${words.join(' ')}`);
     if (step === 'PSYNC') {
-      this.#readers.delete(socket);
       for (const { slot } of GROUPS) if (owns(node, slot)) this.#followed.set(slot, node.server);
     } else if (step === 'CONFIG SET' && Number(words[3]) > 0) {
       demand('I5', this.liftCommand === undefined && 'no command to lift the fence was printed');
