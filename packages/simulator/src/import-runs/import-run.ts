@@ -71,9 +71,9 @@ export class ImportRun {
     }
     this.#applications.start();
     yield 300;
-    for (const { server } of isLimited ? source.nodes : []) {
-      const { countedBytes = 0, otherBytes } = server.keyspace;
-      server.config.set([['maxmemory', `${countedBytes + otherBytes + ROOM_BYTES}`]]);
+    for (const node of isLimited ? source.nodes : []) {
+      const { countedBytes = 0, otherBytes } = node.server.keyspace;
+      node.send([['CONFIG', 'SET', 'maxmemory', `${countedBytes + otherBytes + ROOM_BYTES}`]]);
     }
     if (scene.has('file')) yield* this.#operator.takeFile();
   }
