@@ -192,6 +192,15 @@ const LASTING = [
     },
   ),
   lasting('memory-limit', 'the source has large values, and is close to its maxmemory'),
+  lasting(
+    'no-config',
+    'the source forbids CONFIG, so the operator stops its applications',
+    ({ source }) => {
+      for (const node of source.nodes)
+        if (node.isUp) node.send([['ACL', 'SETUSER', 'default', '-config']]);
+      return { what: 'until a restart' };
+    },
+  ),
   lasting('follow', 'the tool first runs without --cut-over'),
   lasting('abort', 'the operator aborts imports'),
   lasting('go-back', 'the operator lifts the fence after a cut-over, and cuts over again'),

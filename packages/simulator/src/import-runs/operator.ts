@@ -6,12 +6,13 @@ import type { Dice } from '../random.ts';
 import type { Story } from '../story.ts';
 import type { Place } from '../world/contract.ts';
 import { DATA_FILE } from '../world/node-host.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Applications } from './applications.ts';
 import { auditImport } from './audit.ts';
 import { imageOf } from './data.ts';
 import { demand } from './rules.ts';
 import { importStateOf, type Scene } from './scene.ts';
-import { isAnswering } from './side.ts';
+import { isAnswering, sentinelOf } from './side.ts';
 import { isFenced } from './source.ts';
 import { type Order, ToolRun } from './tool-run.ts';
 
@@ -29,7 +30,7 @@ export class ImportOperator {
   readonly #applications: Applications;
   readonly #dice: Dice;
   #file: ImportFile | null = null;
-  #liftCommand: string[] | undefined;
+  readonly #lifts = new Map<SimulatedNode, string[][]>();
 
   constructor(scene: Scene, applications: Applications) {
     this.#scene = scene;
@@ -66,6 +67,7 @@ export class ImportOperator {
     for (;;) {
       yield* this.#cutOver();
       scene.isCutOver = true;
+      scene.holdSource();
       scene.count(this.#file ? 'files imported' : `cut-overs from a ${scene.source.kind}`);
       yield* auditImport(scene, this.#applications);
       if (this.#file || !this.#wants('go-back', 0.8)) break;
@@ -83,18 +85,26 @@ export class ImportOperator {
     const [scene, dice] = [this.#scene, this.#dice];
     for (let failures = 0; ; yield dice.logarithmic(20, 600)) {
       const isCalm = scene.world.history.isHealed;
-      if (isCalm) yield* until(() => scene.target.unrest());
+      // A tool that finds a server missing ends at once, so few runs begin then.
+      if (isCalm || dice.chance(0.5)) {
+        yield* until(() => scene.target.unrest() ?? (this.#file ? null : scene.source.unrest()));
+      }
       this.#reviewDecision();
       const isOpen = scene.decidedId === null;
-      if (isCalm && isOpen && !this.#file) yield* until(() => scene.source.unrest());
       if (isOpen && !this.#file && this.#wants('follow', 0.5)) yield* this.#start('follow');
       if (this.#wants('abort', 0.4)) yield* this.#start('abort');
+      const forgets = scene.images.length === 0 && this.#wants('no-config', 0.3);
+      if (scene.has('no-config') && !forgets) yield* this.#stopApplications();
       const { ending, lines } = yield* this.#start('cut over');
       const last = lines[lines.length - 1];
       if (ending === 'done') return;
-      demand('I7', ending === 'DATA_DIFFER' && !scene.isTampered && last);
+      scene.releaseSource();
+      const isStale = /needs an empty cluster|FLUSHALL/.test(last);
+      // Only a running source can copy a key again.
+      const mayDiffer = isStale || (scene.isTampered && this.#file !== null);
+      demand('I7', ending === 'DATA_DIFFER' && !mayDiffer && last);
       demand('I7', isCalm && ++failures > CALM_FAILURES_MAX && `the tool keeps failing: ${last}`);
-      if (/needs an empty cluster/.test(last) && isOpen) yield* this.#emptyCluster();
+      if (isStale) yield* this.#emptyCluster();
       else if (ending === 'DATA_DIFFER' || /--abort/.test(last)) yield* this.#start('abort');
     }
   }
@@ -106,7 +116,6 @@ export class ImportOperator {
     const records = scene.target.nodes.map((node) => importStateOf(node).record);
     if (records.some((one) => one?.state === 'done' && one.id === scene.decidedId)) return;
     scene.decidedId = null;
-    scene.restartSource();
   }
 
   *#start(purpose: Purpose): Story<ToolRun> {
@@ -116,11 +125,12 @@ export class ImportOperator {
       from: this.#file ?? this.#sourceAddress(),
       cluster: (dice.shuffle(target.nodes).find(isAnswering) ?? target.nodes[0]).place,
       cutsOver: purpose === 'cut over' && this.#file === null,
+      writesStopped: purpose === 'cut over' && !this.#file && scene.has('no-config'),
       aborts: purpose === 'abort',
       stopMsMax: world.history.isHealed ? 2000 : dice.pick([300, 2000, 2000]),
     };
     world.note('operator', `${purpose}: ${JSON.stringify(order)}`);
-    for (const node of source.nodes) {
+    for (const node of scene.decidedId === null ? source.nodes : []) {
       if (node.isUp && node.replication.isLinkUp) beyondFence.delete(node);
     }
     yield (resume) => {
@@ -133,13 +143,17 @@ export class ImportOperator {
     scene.tool = null;
     scene.count(`${purpose}: ${run.ending}`);
     run.judgeFence();
-    this.#liftCommand = run.liftCommand ?? this.#liftCommand;
+    for (const [node, commands] of run.lifts) this.#lifts.set(node, commands);
     return run;
   }
 
-  /** Any node stands for its primary or its cluster. */
+  /** Any node, and any Sentinel, stands for its primary or its cluster. */
   #sourceAddress(): Place {
     const [{ source }, dice] = [this.#scene, this.#dice];
+    if (source.kind === 'single shard' && dice.chance(0.5)) {
+      this.#scene.count('runs from a Sentinel');
+      return sentinelOf(dice.pick(source.nodes));
+    }
     const isAny = source.replicasLeadTo === null && dice.chance(0.3);
     return source.addressOf(dice.pick(isAny ? source.nodes : source.primaries));
   }
@@ -153,12 +167,13 @@ export class ImportOperator {
     scene.isCutOver = false;
     yield* until(() =>
       firstFault(source.nodes, (node) => {
-        if (isAnswering(node) && this.#liftCommand) node.send([this.#liftCommand]);
+        const commands = this.#lifts.get(node);
+        if (commands && isAnswering(node)) node.send(commands);
         return node.isUp && isFenced(node) && `the printed command leaves ${node.index} fenced`;
       }),
     );
-    scene.decidedId = null;
-    scene.restartSource();
+    scene.releaseSource();
+    this.#applications.areStopped = false;
     yield this.#dice.logarithmic(10, 500);
   }
 
@@ -176,6 +191,7 @@ export class ImportOperator {
       for (const node of full) node.send([['FLUSHALL']]);
       return full.length === 0 ? null : 'the cluster has keys';
     });
+    this.#scene.decidedId = null;
   }
 }
 

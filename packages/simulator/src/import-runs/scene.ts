@@ -7,7 +7,7 @@ import type { World } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Image } from './data.ts';
 import { Side } from './side.ts';
-import { Source } from './source.ts';
+import { isFenced, Source } from './source.ts';
 
 /** What faults see of a run of the tool. */
 export interface RunningTool {
@@ -38,7 +38,7 @@ export class Scene {
   readonly outcomes: Map<string, number> = new Map();
   /** The data of the source at each cut-over, the latest last. */
   readonly images: Image[] = [];
-  /** The import whose FINISH the tool has sent. Null again if no shard has taken it, or if the operator has gone back. */
+  /** The import whose FINISH the tool has sent. Null again if no shard has taken it, or if the cluster was emptied. */
   decidedId: string | null = null;
   /** The tool has ended with success, and the operator has not gone back. */
   isCutOver = false;
@@ -49,6 +49,7 @@ export class Scene {
   readonly ambushes: Set<(step: string) => void> = new Set();
   /** Nodes of the source that the tool cannot fence: it has warned of them, or they have not been connected all the time. */
   readonly beyondFence: Set<SimulatedNode> = new Set();
+  #holdsSource = false;
 
   constructor(world: ClusterWorld) {
     const { nodes: length, voters } = world.options;
@@ -73,9 +74,23 @@ export class Scene {
     return durable === true || (appendfsync === 'always' && nodes === voters);
   }
 
-  /** A restart would lift the fence, so the operator prevents it after the decision. */
+  /** A restart lifts the fence, and so does a failover to a replica that it has missed. The operator prevents both after a cut-over. */
+  holdSource(): void {
+    this.#holdsSource = true;
+    for (const node of this.source.replicas) {
+      if (this.beyondFence.has(node) && !isFenced(node))
+        node.stop('killed', this.world.dice('stop'));
+    }
+  }
+
+  releaseSource(): void {
+    if (!this.#holdsSource) return;
+    this.#holdsSource = false;
+    this.restartSource();
+  }
+
   restartSource(nodes: readonly SimulatedNode[] = this.source.nodes): void {
-    if (this.decidedId !== null) return;
+    if (this.#holdsSource) return;
     for (const node of nodes) if (node.start()) this.source.displaced.delete(node);
   }
 }

@@ -13,7 +13,7 @@ const SIZES = [[1, 1], [2, 1], [3, 1], [3, 1], [3, 1], [3, 1], [2, 2], [3, 3], [
 /** The share of the runs that have a fault. */
 const SHARE = 0.3;
 const OTHER_SHARES: Readonly<Record<string, number>> = {
-  ...{ ambush: 0.7, 'go-back': 0.5, 'memory-limit': 0.15, file: 0.1 },
+  ...{ ambush: 0.7, 'go-back': 0.5, 'memory-limit': 0.15, 'no-config': 0.1, file: 0.1 },
 };
 
 /** The general invariants know one cluster, and only their own clients. */

@@ -52,15 +52,18 @@ export class Source extends Side {
     return this.kind === 'standalone' ? { host: GATEWAY, port: FIRST_PORT + index } : place;
   }
 
+  /** The node that has this port for data, or is mapped to it. */
+  nodeAt({ host, port }: Place): SimulatedNode | undefined {
+    const isMeant = (one: Place): boolean => one.host === host && one.port === port;
+    return this.nodes.find((node) => isMeant(node.place) || isMeant(this.addressOf(node)));
+  }
+
   /** Where a connection of the tool ends. Until it `hasPlan`, the tool cannot know whom the operator has meant. */
   route(to: Place, hasPlan: boolean): Place {
-    const isMapped = to.host === GATEWAY;
-    const node = this.nodes.find(({ index, place }) =>
-      isMapped ? to.port === FIRST_PORT + index : to.host === place.host,
-    );
+    const node = this.nodeAt(to);
     if (node === undefined) return to;
     if (hasPlan && !node.isUp && this.displaced.has(node)) return this.unrelated.nodes[0].place;
-    if (isMapped) return node.place;
+    if (to.host === GATEWAY) return node.place;
     const isExposed = hasPlan || this.kind === 'standalone';
     return (isExposed && this.replicas.includes(node) && this.replicasLeadTo) || to;
   }

@@ -14,6 +14,7 @@ import {
 import type { Server } from '@slotmesh/server';
 import { MigrationError } from '@slotmesh/slot-migration';
 import type { Command } from '@slotmesh/slot-migration/internal';
+import { getOrAdd } from '../collections.ts';
 import { owns } from '../tables.ts';
 import type { Place } from '../world/contract.ts';
 import { NodeProcess } from '../world/node-host.ts';
@@ -25,8 +26,8 @@ import { isFenced, roomOf } from './source.ts';
 import { ToolWire } from './tool-wire.ts';
 
 export const TOOL_HOST = '10.205.0.1';
-const LIFT = /CONFIG SET(?: min-replicas-[a-z-]+ \d+)+/;
-const STILL_FENCED = /(still|may be|stays) fenced|may still have/;
+const LIFT = /redis-cli -h (\S+) -p (\d+) (CONFIG SET [a-z-]+ \d+)/g;
+const STILL_FENCED = /(still|be|stays) fenced|may still have/;
 
 export interface Order extends Omit<ImportCommand, 'name' | 'from'> {
   readonly from: Place | ImportFile;
@@ -39,6 +40,8 @@ export class ToolRun implements RunningTool {
   readonly steps: Set<string> = new Set();
   /** All that it has printed. */
   readonly lines: string[] = [];
+  /** The commands that it has printed for lifting fences. */
+  readonly lifts: Map<SimulatedNode, string[][]> = new Map();
   ending: Ending | null = null;
   readonly #scene: Scene;
   readonly #program: VirtualProcess;
@@ -76,11 +79,6 @@ export class ToolRun implements RunningTool {
     this.#program.soon(() => job.run(job.plan(), carryOut, failed));
   }
 
-  /** The command that it has printed for lifting the fence. */
-  get liftCommand(): string[] | undefined {
-    return LIFT.exec(this.lines.join('\n'))?.[0].split(' ');
-  }
-
   stop(): void {
     if (this.#hasPlan) this.#signal.stop(new Stopped());
     else this.kill();
@@ -94,6 +92,10 @@ export class ToolRun implements RunningTool {
     const { world, source, beyondFence } = this.#scene;
     this.lines.push(text);
     world.note('tool', text);
+    for (const [, host, port, command] of text.matchAll(LIFT)) {
+      const node = source.nodeAt({ host, port: Number(port) });
+      if (node) getOrAdd(this.lifts, node, () => []).push(command.split(' '));
+    }
     if (!text.startsWith('Warning')) return;
     for (const node of source.nodes)
       if (text.includes(`${node.place.host}:`)) beyondFence.add(node);
@@ -174,7 +176,7 @@ export class ToolRun implements RunningTool {
     if (step === 'PSYNC') {
       for (const { slot } of GROUPS) if (owns(node, slot)) this.#followed.set(slot, node.server);
     } else if (step === 'CONFIG SET' && Number(words[3]) > 0) {
-      demand('I5', this.liftCommand === undefined && 'no command to lift the fence was printed');
+      demand('I5', !this.lifts.has(node) && 'no command to lift the fence was printed');
       this.#fenced.add(node);
       this.#fenceLine = this.lines.length;
     } else if (step === 'FINISH' && !this.steps.has(step)) this.#decided(words[3]);
@@ -182,16 +184,13 @@ export class ToolRun implements RunningTool {
     this.steps.add(step);
   }
 
-  /** The operator stops the replicas that the fence could not reach, because they would take writes after a failover. */
   #decided(id: string): void {
     const scene = this.#scene;
-    const { source, images, beyondFence, world } = scene;
+    const { source, images } = scene;
     scene.decidedId = id;
     if (this.#followed.size === 0) return;
     images.push(imageOf((slot) => this.#followed.get(slot) ?? source.primaryOf(slot).server));
-    for (const node of source.replicas) {
-      if (beyondFence.has(node) && !isFenced(node)) node.stop('killed', world.dice('stop'));
-    }
+    scene.holdSource();
   }
 }
 
