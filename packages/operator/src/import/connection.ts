@@ -48,7 +48,7 @@ export class Connection {
     return yield* this.#receiveAll(commands.length, timeoutMs);
   }
 
-  /** Opens the connection. Null if it leads to that server. */
+  /** Opens the connection. Null if it leads to that server. Otherwise it ends, because the right one may get the address back. */
   *reach(server: Server, timeoutMs: number): Task<NoReply | ReplyError | null> {
     if (this.#wire === null && this.#failure === null) yield* this.#open(server, timeoutMs);
     if (this.#failure !== null) return this.#failure;
@@ -59,7 +59,6 @@ export class Connection {
       this.#runId = infoOf(reply).get('run_id');
     }
     if (server.runId !== undefined && server.runId !== this.#runId) {
-      // The right one may have the address by now.
       this.#fail(new NoReply('it has restarted, or another server has its address'));
       return this.#failure;
     }
@@ -69,6 +68,7 @@ export class Connection {
       this.send([step.value]);
       step = check.next(yield* this.receive(timeoutMs));
     }
+    if (step.value !== null) this.#fail(step.value);
     return step.value;
   }
 

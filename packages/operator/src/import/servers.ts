@@ -87,6 +87,10 @@ export class ClusterSurvey {
         step = task.next({ nowMs: yield* now(), replies });
       }
       return step.value;
+    } catch (error) {
+      // The connections may lead to other servers.
+      this.#channel.close();
+      throw error;
     } finally {
       this.#isBusy = false;
       this.#free.notify();
