@@ -2,7 +2,7 @@
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { type Commands, type Line, redirectionIn } from '../applications/line.ts';
-import { getOrAdd } from '../collections.ts';
+import { countUp, getOrAdd } from '../collections.ts';
 import { firstFault, type Verdict } from '../invariants/invariant.ts';
 import type { Dice } from '../random.ts';
 import { Timers } from '../story.ts';
@@ -22,9 +22,9 @@ import { SentinelClient } from './sentinel-client.ts';
 import type { Side } from './side.ts';
 
 const CLIENTS_PER_SIDE = 3;
-const READ_EVERY_MS = 50;
+const CLUSTER_EVERY_MS = 80;
 /** Later writes are rare, so that a long run stays cheap and within the memory limit of its source. */
-const FREQUENT_WRITES = 600;
+const FREQUENT_WRITES = 300;
 /** After any other error a write may have run. */
 const NOT_RUN = /^(NOREPLICAS Not enough good|READONLY|LOADING|EXECABORT|MOVED)/;
 
@@ -77,6 +77,7 @@ export class Applications {
   readonly #scene: Scene;
   readonly #dice: Dice;
   readonly #clients = new Map<Side, Client[]>();
+  readonly #turns = new Map<Side, number>();
   #writes = 0;
 
   constructor(scene: Scene) {
@@ -93,13 +94,13 @@ export class Applications {
   start(): void {
     const [scene, dice] = [this.#scene, this.#dice];
     const timers = new Timers(scene.world);
-    const everyMs = dice.logarithmic(6, 60);
+    const everyMs = dice.logarithmic(8, 80);
     timers.repeat(
       () => dice.exponential(scene.isCutOver || this.#writes > FREQUENT_WRITES ? 100 : everyMs),
       () => this.areStopped || this.#write(scene.source),
     );
     timers.repeat(
-      () => dice.exponential(READ_EVERY_MS),
+      () => dice.exponential(CLUSTER_EVERY_MS),
       () => (this.haveMoved && dice.chance(0.7) ? this.#write(scene.target) : this.#read()),
     );
   }
@@ -112,9 +113,14 @@ export class Applications {
     });
   }
 
+  #nextClient(side: Side): Client {
+    countUp(this.#turns, side);
+    return this.clientsOf(side)[(this.#turns.get(side) as number) % CLIENTS_PER_SIDE];
+  }
+
   #write(side: Side): void {
     const [scene, dice] = [this.#scene, this.#dice];
-    const [client, group] = [dice.pick(this.clientsOf(side)), dice.pick(GROUPS)];
+    const [client, group] = [this.#nextClient(side), dice.pick(GROUPS)];
     const isSource = side === scene.source;
     const number = ++this.#writes;
     const isChange = isSource && dice.chance(0.5);

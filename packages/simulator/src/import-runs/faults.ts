@@ -19,7 +19,7 @@ const GENERAL_FAULTS = ['partition', 'pause', 'replication-cut'];
 const AMBUSHED_STEPS = ['BEGIN', 'PSYNC', 'SNAPSHOT', 'LOADED', 'STREAM', 'SCAN', 'STATE', 'CONFIG SET', 'CONFIG SET', 'FINISH', 'FINISH'];
 
 /** A cut-over takes less than a second, and faults have to meet it. */
-const EVERY_MS = { min: 500, max: 4000 };
+const EVERY_MS = { min: 500, max: 3000 };
 
 type Act = (scene: Scene, dice: Dice) => Strike | null;
 

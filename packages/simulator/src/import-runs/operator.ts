@@ -70,7 +70,7 @@ export class ImportOperator {
       scene.holdSource();
       scene.count(this.#file ? 'files imported' : `cut-overs from a ${scene.source.kind}`);
       yield* auditImport(scene, this.#applications);
-      if (this.#file || !this.#wants('go-back', 0.8)) break;
+      if (this.#file || !this.#wants('go-back', 0.8 / scene.images.length)) break;
       yield* this.#goBack();
     }
     this.#applications.haveMoved = true;
@@ -100,8 +100,11 @@ export class ImportOperator {
       if (ending === 'done') return;
       scene.releaseSource();
       const isStale = /needs an empty cluster|FLUSHALL/.test(last);
-      // Only a running source can copy a key again.
-      const mayDiffer = isStale || (scene.isTampered && this.#file !== null);
+      // Only a running source with enough room can send a key again.
+      const lacksRoom = /no room to send/.test(last);
+      const mayDiffer = isStale || (scene.isTampered && (this.#file !== null || lacksRoom));
+      // No fault lasts that long.
+      demand('I7', /no progress for a minute/.test(last) && last);
       demand('I7', ending === 'DATA_DIFFER' && !mayDiffer && last);
       demand('I7', isCalm && ++failures > CALM_FAILURES_MAX && `the tool keeps failing: ${last}`);
       if (isStale) yield* this.#emptyCluster();
@@ -137,12 +140,17 @@ export class ImportOperator {
       this.run = new ToolRun(scene, order, resume);
       const { run } = this;
       scene.tool = run;
-      if (purpose === 'follow') world.after(dice.logarithmic(50, 2000), () => run.stop());
+      if (purpose === 'follow') world.after(dice.logarithmic(30, 1000), () => run.stop());
     };
     const run = this.run as ToolRun;
     scene.tool = null;
     scene.count(`${purpose}: ${run.ending}`);
     run.judgeFence();
+    // A repair must not hide a write that was replayed wrongly.
+    demand(
+      'I7',
+      !scene.isTampered && (run.lines.find((line) => /^Copied again/.test(line)) ?? null),
+    );
     for (const [node, commands] of run.lifts) this.#lifts.set(node, commands);
     return run;
   }

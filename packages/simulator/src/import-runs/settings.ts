@@ -9,11 +9,18 @@ import { importFaults } from './faults.ts';
 
 /** Nodes and shards. */
 // biome-ignore format: small ones are cheap
-const SIZES = [[1, 1], [2, 1], [3, 1], [3, 1], [3, 1], [3, 1], [2, 2], [3, 3], [4, 2], [6, 3]] as const;
+const SIZES = [[1, 1], [1, 1], [2, 1], [2, 1], [3, 1], [3, 1], [3, 1], [3, 1], [2, 2], [2, 2], [3, 3], [4, 2], [6, 3]] as const;
 /** The share of the runs that have a fault. */
-const SHARE = 0.3;
+const SHARE = 0.17;
 const OTHER_SHARES: Readonly<Record<string, number>> = {
-  ...{ ambush: 0.7, 'go-back': 0.5, 'memory-limit': 0.15, 'no-config': 0.1, file: 0.1 },
+  ...{
+    ambush: 0.7,
+    'go-back': 0.3,
+    mapping: 0.3,
+    'memory-limit': 0.08,
+    'no-config': 0.07,
+    file: 0.1,
+  },
 };
 
 /** The general invariants know one cluster, and only their own clients. */
@@ -48,7 +55,7 @@ export function forImport(
     ...((dice.chance(0.6) || durable) && {
       appendfsync: durable ? 'always' : dice.pick(['always', 'everysec'] as const),
     }),
-    faultyMs: dice.between(1500, voters === 1 ? 5000 : 3500),
+    faultyMs: dice.between(800, voters === 1 ? 3500 : 2500),
     cluster: {
       ...{ nodeTimeoutMs: dice.between(1000, 1500), lease: true, blacklistTtlS: 60 },
       ...{ replicaValidityFactor: 0, manualFailoverTimeoutMs: 2000, allowReplicaMigration: false },
@@ -70,6 +77,6 @@ export function forImport(
       .map((row) => drawActor(seed, 'fault', row)),
     operators: { ...drawn.operators, actions: [] },
     ...given,
-    directives: { 'slotmesh-writable-delay-ms': '0', ...given.directives },
+    directives: { databases: '2', 'slotmesh-writable-delay-ms': '0', ...given.directives },
   };
 }
