@@ -12,6 +12,7 @@ import { ELECTIONS } from './elections.ts';
 import { EPOCHS } from './epochs.ts';
 import { BESIDE_EXEMPTIONS } from './exemptions.ts';
 import { FAILURES } from './failures.ts';
+import { IMPORT } from './import.ts';
 import { LEASE } from './lease.ts';
 import { LOST_WRITES } from './lost-writes.ts';
 import { MEMBERSHIP } from './membership.ts';
@@ -47,6 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...DURABLE,
   ...TOOL,
   ...AUTOMATION,
+  ...IMPORT,
   ...CONFIGURATION,
   ...BESIDE_EXEMPTIONS,
 ];
