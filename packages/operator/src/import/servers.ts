@@ -57,6 +57,11 @@ export class Channel {
     return infoOf((yield* this.call(server, [['INFO', ...sections]]))[0]);
   }
 
+  /** For a connection that has led to the wrong server. The right one may get the address back. */
+  drop(server: Server): void {
+    this.#connections.get(nameOf(server))?.close();
+  }
+
   close(): void {
     for (const connection of this.#connections.values()) connection.close();
   }
@@ -78,6 +83,7 @@ export class ClusterSurvey {
   *nodes(): Task<SurveyedNode[]> {
     while (this.#isBusy) yield* this.#free.wait();
     this.#isBusy = true;
+    let isComplete = false;
     try {
       const task = survey(this.#cluster);
       let step = task.next();
@@ -86,12 +92,11 @@ export class ClusterSurvey {
         const replies = step.value.kind === 'wait' ? [] : yield* this.#call(step.value.calls);
         step = task.next({ nowMs: yield* now(), replies });
       }
+      isComplete = step.value.every(({ report }) => report !== null);
       return step.value;
-    } catch (error) {
-      // The connections may lead to other servers.
-      this.#channel.close();
-      throw error;
     } finally {
+      // A connection may lead to a server that had a node's address for a while.
+      if (!isComplete) this.#channel.close();
       this.#isBusy = false;
       this.#free.notify();
     }

@@ -16,6 +16,9 @@ import { Verifier } from '../verify/verifier.ts';
 
 /** Each one reads all keys on both sides. */
 const VERIFICATIONS_MAX = 10;
+/** Later ones wait longer and longer, or a source that refuses reads for two seconds would use them all up. */
+const PROMPT_VERIFICATIONS = 3;
+const VERIFICATION_DELAY_MS = 500;
 /** Each one stops the writes of the source. */
 const FENCES_MAX = 3;
 /** A source without a fence has to be quiet for this long before the verification. */
@@ -71,6 +74,8 @@ export class CutOver {
   *attempt(): Task<Verified> {
     const { job, source, record, followers, signal, fence, stopMsMax } = this.#parts;
     const { target } = job;
+    const extra = this.#attempts - PROMPT_VERIFICATIONS;
+    if (extra >= 0) yield* sleep((extra + 1) * VERIFICATION_DELAY_MS, signal);
     const primaries = yield* source.primariesOf(record.parts);
     const shards = yield* target.shardsOf(record.id);
     if (++this.#attempts > VERIFICATIONS_MAX) {

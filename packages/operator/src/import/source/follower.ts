@@ -3,8 +3,12 @@
 
 import type { Reply } from '@slotmesh/resp';
 import type { Info } from '@slotmesh/resp/internal';
-import type { ImportPosition, ImportRecord } from '@slotmesh/slot-migration/internal';
-import { all, Disruption, ImportError, retry } from '../errors.ts';
+import {
+  IMPORT_POSITION,
+  type ImportPosition,
+  type ImportRecord,
+} from '@slotmesh/slot-migration/internal';
+import { all, Disruption, errorOf, ImportError, retry } from '../errors.ts';
 import { Channel, nameOf } from '../servers.ts';
 import { sendSnapshot } from '../snapshot-sender.ts';
 import { importCommand, type Shard, type Target } from '../target.ts';
@@ -19,6 +23,8 @@ const ROUND_BYTES: number = 8 * BLOCK_BYTES;
 const TAIL_BYTES = 32 * 1024 * 1024;
 /** Each one costs the source a fork. */
 const SNAPSHOTS_MAX = 5;
+/** No snapshot is that long. */
+const NO_PLACE = 10 ** 14;
 const INTERRUPTED = 'the cluster does not follow the source at the moment';
 
 export interface FollowerParts {
@@ -164,7 +170,7 @@ export class Follower {
     const { target, record } = this.#parts;
     const shards = yield* target.shardsOf(record.id);
     const positions = shards.map((shard) => shard.record.parts[this.#part].position);
-    const link = this.#usableLink(positions) ?? (yield* this.#connect(positions));
+    const link = this.#usableLink(positions) ?? (yield* this.#connect(shards, positions));
     let offsets = positions.map((position) => position?.offset ?? 0);
     if (link.snapshot !== null) {
       yield* this.#copy(link, shards, progressed);
@@ -197,9 +203,13 @@ export class Follower {
     return positions.every(isCovered) ? link : null;
   }
 
-  *#connect(positions: readonly (ImportPosition | null)[]): Task<SourceLink> {
+  *#connect(
+    shards: readonly Shard[],
+    positions: readonly (ImportPosition | null)[],
+  ): Task<SourceLink> {
     const { source, record, signal, note } = this.#parts;
     this.#link?.close();
+    if (this.#snapshots > 0) yield* all(shards.map((shard) => this.#requireServing(shard)));
     const primary = (yield* source.primariesOf(record.parts, this.#toSource))[this.#part];
     const link = new SourceLink(source.access, primary, () => this.#events.work.notify());
     this.#link = link;
@@ -222,6 +232,14 @@ export class Follower {
       note(`${nameOf(primary)} no longer has the missing writes in its backlog. Copying again.`);
     }
     return link;
+  }
+
+  /** The source must not fork again and again for a shard that is down. One that serves refuses this piece only for its place. */
+  *#requireServing(shard: Shard): Task<void> {
+    const piece = importCommand('SNAPSHOT', this.#parts.record.id, this.#part, NO_PLACE, '');
+    const [reply] = yield* this.#toTarget.exchange(shard, [piece]);
+    const error = errorOf(reply, nameOf(shard), 'CLUSTER');
+    if (error !== null && !error.message.includes(IMPORT_POSITION)) throw error;
   }
 
   *#copy(link: SourceLink, shards: readonly Shard[], progressed: () => void): Task<void> {

@@ -87,6 +87,7 @@ export class Source {
       info.get('role') === 'slave' &&
       info.get('master_replid') === primary.info.get('master_replid');
     if (replica.node !== undefined || follows) return { ...replica, runId: info.get('run_id') };
+    this.channel.drop(replica);
     throw new Disruption(`the server at that address has no copy of ${nameOf(primary)}`);
   }
 
@@ -116,6 +117,7 @@ export class Source {
     };
     const info = yield* channel.info(named);
     if (historiesOf(info).includes(first.get('master_replid'))) return this.#primaryOf(named, info);
+    channel.drop(named);
     throw new Disruption(
       `${nameOf(access)} names ${nameOf(named)} as its primary, and has no copy of the server there. Give the primary's address`,
     );
