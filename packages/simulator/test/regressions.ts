@@ -14,6 +14,21 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 1198,
+    settings: { import: true },
+    what: 'I7: the survey of an import stayed connected to a server that had borrowed an address',
+  },
+  {
+    seed: 1280,
+    settings: { import: true },
+    what: 'I7: an import stayed connected to the wrong server at the address of a promoted replica',
+  },
+  {
+    seed: 1022,
+    settings: { import: true },
+    what: 'I7: an import used up its snapshots while a shard was down for half a second',
+  },
+  {
     seed: 788_000_122,
     settings: { judge: 'durable', configured: true },
     what: 'W1: a primary lost its slots and its record before it had led, and never saved its keys',

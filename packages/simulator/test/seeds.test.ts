@@ -35,6 +35,7 @@ const SETTINGS: Settings = { faultyMs: SIMULATED_MS };
 const MIGRATION_SEEDS = 2;
 const DURABLE_SEEDS = 12;
 const JOIN_SEEDS = 6;
+const IMPORT_SEEDS = 6;
 /** Far more than it takes; a run that does not end is found by its events. */
 const TIMEOUT_MS = 3_600_000;
 
@@ -71,6 +72,10 @@ const JOINED = [
   ...tasksOf(JOIN_SEEDS - 1, { join: true }),
   { seed: TWICE_EVERY, settings: { join: true }, base: {} },
 ];
+const IMPORTED = [
+  ...tasksOf(IMPORT_SEEDS - 1, { import: true }),
+  { seed: TWICE_EVERY, settings: { import: true }, base: {} },
+];
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => {
   return { seed, settings: { configured: false, ...settings }, base: {} };
 });
@@ -88,6 +93,7 @@ beforeAll(async () => {
     DURABLE,
     NOT_DURABLE,
     JOINED,
+    IMPORTED,
     MOVED_AS_A_WHOLE,
     MOVED_KEY_BY_KEY,
     FAILED_BEFORE,
@@ -188,6 +194,14 @@ describe('the search', () => {
     expect(failuresOf(JOINED)).toBe('');
     expect(totals.operations.get('witnesses')).toBeGreaterThan(JOIN_SEEDS);
     expect(totals.operations.get('steward: declare')).toBeGreaterThan(0);
+  });
+
+  test(`${IMPORT_SEEDS} seeds with imports and Sentinel clients find nothing`, () => {
+    const totals = new Totals();
+    for (const task of IMPORTED) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(IMPORTED)).toBe('');
+    expect(totals.operations.get('cut over: done')).toBeGreaterThanOrEqual(IMPORT_SEEDS);
+    expect(totals.operations.get('acknowledged to Sentinel clients')).toBeGreaterThan(0);
   });
 
   test('a run of each judge is the same when it is repeated', () => {

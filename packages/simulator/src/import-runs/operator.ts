@@ -20,6 +20,8 @@ import { type Order, ToolRun } from './tool-run.ts';
 export const PATIENCE_MS = 150_000;
 /** Without faults, one run may end with advice. The next one follows it. */
 const CALM_FAILURES_MAX = 1;
+/** No fault lasts or repeats for long enough to justify these. */
+const GIVES_UP = /no progress for a minute|snapshots of|verifications were interrupted/;
 
 type Purpose = 'follow' | 'cut over' | 'abort';
 
@@ -103,8 +105,7 @@ export class ImportOperator {
       // Only a running source with enough room can send a key again.
       const lacksRoom = /no room to send/.test(last);
       const mayDiffer = isStale || (scene.isTampered && (this.#file !== null || lacksRoom));
-      // No fault lasts that long.
-      demand('I7', /no progress for a minute/.test(last) && last);
+      demand('I7', GIVES_UP.test(last) && last);
       demand('I7', ending === 'DATA_DIFFER' && !mayDiffer && last);
       demand('I7', isCalm && ++failures > CALM_FAILURES_MAX && `the tool keeps failing: ${last}`);
       if (isStale) yield* this.#emptyCluster();
