@@ -19,7 +19,15 @@ const OWN_VALUES: Table = {
   'proxy-core': ['RouterError'],
   server: ['AofError', 'ExtensionError', 'LineError', 'NodesConfError'],
   // A caller's SlotSet would only look different in a log, a trace or a hash.
-  simulator: ['BusDecodeError', 'BusEncodeError', 'NodesConfError', 'SlotRangeError', 'SlotSet'],
+  simulator: [
+    'BusDecodeError',
+    'BusEncodeError',
+    'ImportError',
+    'NodesConfError',
+    'SlotRangeError',
+    'SlotSet',
+    'Stopped',
+  ],
   'slot-migration': ['SlotRangeError'],
   'apps/cluster': [
     'AdminError',

@@ -42,7 +42,7 @@ export const IMPORT: readonly Mutant[] = [
       find: 'replica.node !== undefined || follows',
       replace: 'follows || info.size > 0',
     },
-    [runs('mapping'), ['I3'], 3],
+    [runs('mapping'), ['I3'], 4],
   ),
   mutant(
     'import-spares-replicas',
@@ -62,7 +62,7 @@ export const IMPORT: readonly Mutant[] = [
       find: 'const { valueBytesMax } = pace;',
       replace: 'const { valueBytesMax } = pace; yield* this.#compareAtOnce(database, keys, true);',
     },
-    [runs('memory-limit'), ['I4'], 2],
+    [runs('memory-limit'), ['I4'], 8],
   ),
   mutant(
     'import-keeps-fence',

@@ -204,7 +204,7 @@ const LASTING = [
   lasting('follow', 'the tool first runs without --cut-over'),
   lasting('abort', 'the operator aborts imports'),
   lasting('go-back', 'the operator lifts the fence after a cut-over, and cuts over again'),
-  lasting('file', 'the source is an RDB file'),
+  lasting('file', 'the source is an RDB file, or append-only files'),
 ];
 
 export function importFaults(general: readonly Fault[]): Fault[] {

@@ -5,7 +5,6 @@ import { firstFault, type Verdict } from '../invariants/invariant.ts';
 import type { Dice } from '../random.ts';
 import type { Story } from '../story.ts';
 import type { Place } from '../world/contract.ts';
-import { DATA_FILE } from '../world/node-host.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Applications } from './applications.ts';
 import { auditImport } from './audit.ts';
@@ -14,6 +13,7 @@ import { demand } from './rules.ts';
 import { importStateOf, type Scene } from './scene.ts';
 import { isAnswering, sentinelOf } from './side.ts';
 import { isFenced } from './source.ts';
+import { filesOf } from './source-files.ts';
 import { type Order, ToolRun } from './tool-run.ts';
 
 /** Longer than the faults and the patience of the tool. */
@@ -44,13 +44,9 @@ export class ImportOperator {
   *takeFile(): Story {
     const { source, images } = this.#scene;
     const [primary] = source.primaries;
-    const size = Math.round(this.#dice.logarithmic(2000, 200_000));
     yield* this.#stopApplications();
     yield (resume) => primary.send([['SAVE']], resume);
-    const bytes = primary.dataDisk.read(DATA_FILE) as Uint8Array;
-    const length = Math.ceil(bytes.length / size);
-    const chunks = () => Array.from({ length }, (_, i) => bytes.slice(i * size, (i + 1) * size));
-    this.#file = { path: DATA_FILE, identify: () => DATA_FILE, chunks };
+    this.#file = filesOf(primary, Math.round(this.#dice.logarithmic(4096, 200_000)));
     images.push(imageOf(() => primary.server));
     for (const node of source.nodes) {
       node.stop('killed', this.#dice);
@@ -70,7 +66,9 @@ export class ImportOperator {
       yield* this.#cutOver();
       scene.isCutOver = true;
       scene.holdSource();
-      scene.count(this.#file ? 'files imported' : `cut-overs from a ${scene.source.kind}`);
+      scene.count(
+        this.#file ? `imports of ${this.#file.path}` : `cut-overs from a ${scene.source.kind}`,
+      );
       yield* auditImport(scene, this.#applications);
       if (this.#file || !this.#wants('go-back', 0.8 / scene.images.length)) break;
       yield* this.#goBack();
