@@ -519,6 +519,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     const lost = [...topology.slotsOf(self)];
     this.leaveShard();
     for (const node of [...topology.nodes()]) if (node !== self) context.removeNode(node);
+    topology.formerAddresses = [];
     topology.unassignSlots(topology.slotsOf(self));
     // Inbound links of nodes that are unknown now would talk to an identity that no longer exists.
     for (const link of [...context.links.ids()]) context.dropLink(link);

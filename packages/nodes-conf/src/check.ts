@@ -4,6 +4,7 @@
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { wrongType } from '@slotmesh/crc16-slots/internal';
 import { NodesConfError, type NodesConfErrorCode } from './errors.ts';
+import { checkAddresses } from './former-addresses.ts';
 import { checkHandover } from './handovers.ts';
 import { quote } from './labels.ts';
 import { isHost, isNodeId, isPort, type NodesConf, type NodesConfNode } from './nodes-conf.ts';
@@ -21,6 +22,7 @@ export function checkConf(conf: NodesConf): void {
   if (conf.stoppedAt !== undefined) checkStop(conf.stoppedAt);
   if (conf.starts !== undefined) checkStarts(conf.starts);
   if (conf.votes !== undefined) checkVotes(conf.votes);
+  if (conf.formerAddresses !== undefined) checkAddresses(conf.formerAddresses);
   if (conf.cluster !== undefined) checkCluster(conf.cluster);
   checkNumber(conf.singleShard ?? 0, 'singleShard');
   checkNodes(conf.nodes);

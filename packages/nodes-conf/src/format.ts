@@ -41,6 +41,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   if (conf.stoppedAt !== undefined) fields.push(VARS.stoppedAt, conf.stoppedAt);
   if (conf.starts !== undefined) fields.push(VARS.starts, conf.starts);
   if (conf.votes !== undefined) fields.push(VARS.votes, conf.votes);
+  if (conf.formerAddresses !== undefined) fields.push(VARS.formerAddresses, conf.formerAddresses);
   if (conf.cluster !== undefined) fields.push(VARS.cluster, conf.cluster);
   if (conf.singleShard !== undefined) fields.push(VARS.singleShard, conf.singleShard);
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));

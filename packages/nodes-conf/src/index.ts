@@ -43,6 +43,7 @@
  *
  * The pair `slotmesh-cluster` (`cluster`) has the id and the wanted shape of a cluster that runs itself.
  * The pair `slotmesh-single-shard` (`singleShard`) counts the switches of that mode.
+ * The pair `slotmesh-former-addresses` (`formerAddresses`) says where the node looks for members without an address.
  *
  * ## What is noticed
  *

@@ -23,6 +23,7 @@ export interface NodesConfJson {
   readonly stoppedAt?: string;
   readonly starts?: string;
   readonly votes?: string;
+  readonly formerAddresses?: string;
   readonly cluster?: string;
   readonly singleShard?: number;
 }
@@ -44,6 +45,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     ...(stoppedAt && { stoppedAt }),
     ...(starts && { starts }),
     ...(votes && { votes }),
+    ...(conf.formerAddresses && { formerAddresses: conf.formerAddresses }),
     ...(conf.cluster && { cluster: conf.cluster }),
     ...(conf.singleShard !== undefined && { singleShard: conf.singleShard }),
   };
@@ -70,6 +72,9 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     ...(fields.has('stoppedAt') && { stoppedAt: text(fields.get('stoppedAt'), 'stoppedAt') }),
     ...(fields.has('starts') && { starts: text(fields.get('starts'), 'starts') }),
     ...(fields.has('votes') && { votes: text(fields.get('votes'), 'votes') }),
+    ...(fields.has('formerAddresses') && {
+      formerAddresses: text(fields.get('formerAddresses'), 'formerAddresses'),
+    }),
     ...(fields.has('cluster') && { cluster: text(fields.get('cluster'), 'cluster') }),
     ...(fields.has('singleShard') && {
       singleShard: number(fields.get('singleShard'), 'singleShard'),

@@ -28,6 +28,8 @@ export interface NodesConf {
   readonly starts?: string;
   /** This node's votes against primaries that still have slots: `<node id>/<epoch>`, joined by `;`. */
   readonly votes?: string;
+  /** Addresses that members have had, the latest first: `<host>:<port>@<bus port>`, joined by `,`. */
+  readonly formerAddresses?: string;
   /** The id and the wanted shape of a cluster that runs itself, as one word that the server reads. */
   readonly cluster?: string;
   /** How often the cluster has switched the single-shard mode: it is on if this is odd. With any value the node has all `databases`. */

@@ -12,6 +12,7 @@ import {
 } from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';
+import { checkAddresses } from './former-addresses.ts';
 import { readHandovers } from './handovers.ts';
 import { quote, readVarsLabels } from './labels.ts';
 import { parseNodeLine } from './node-line.ts';
@@ -34,6 +35,7 @@ export const VARS = {
   stoppedAt: 'slotmesh-stopped',
   starts: 'slotmesh-starts',
   votes: 'slotmesh-votes',
+  formerAddresses: 'slotmesh-former-addresses',
   cluster: 'slotmesh-cluster',
   singleShard: 'slotmesh-single-shard',
   labels: 'slotmesh-nodes',
@@ -178,6 +180,7 @@ export function readVars(
   const stoppedAt = vars.get(VARS.stoppedAt);
   const starts = vars.get(VARS.starts);
   const votes = vars.get(VARS.votes);
+  const addresses = vars.get(VARS.formerAddresses);
   const cluster = vars.get(VARS.cluster);
   const singleShard = readEpoch(vars, VARS.singleShard, line);
   return {
@@ -190,6 +193,7 @@ export function readVars(
     ...(stoppedAt !== undefined && { stoppedAt: checkStop(stoppedAt, line) }),
     ...(starts !== undefined && { starts: checkStarts(starts, line) }),
     ...(votes !== undefined && { votes: checkVotes(votes, line) }),
+    ...(addresses !== undefined && { formerAddresses: checkAddresses(addresses, line) }),
     ...(cluster !== undefined && { cluster: checkCluster(cluster, line) }),
     ...(singleShard !== null && { singleShard }),
   };

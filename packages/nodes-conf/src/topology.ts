@@ -14,6 +14,7 @@ import {
   Topology,
 } from '@slotmesh/topology';
 import { checkNodes } from './check.ts';
+import { formatAddresses, readAddresses } from './former-addresses.ts';
 import {
   emptyNode,
   isHost,
@@ -52,6 +53,7 @@ export function toTopology(conf: NodesConf, options: ToTopologyOptions): Topolog
   topology.wasReset = conf.wasReset ?? false;
   topology.handovers = conf.handovers ?? [];
   if (conf.votes !== undefined) restoreVotes(topology, conf.votes);
+  if (conf.formerAddresses) topology.formerAddresses = readAddresses(conf.formerAddresses);
   return topology;
 }
 
@@ -134,6 +136,7 @@ export function fromTopology(topology: DurableTable, options: FromTopologyOption
     (options.hasVoteMemory ?? topology.hasVoteMemory) ? topology.lastVoteEpoch : null;
   const { currentEpoch, wasReset, handovers = [] } = topology;
   const votes = formatVotes(topology);
+  const formerAddresses = formatAddresses(topology.formerAddresses ?? []);
   return {
     nodes,
     currentEpoch,
@@ -141,6 +144,7 @@ export function fromTopology(topology: DurableTable, options: FromTopologyOption
     ...(wasReset && { wasReset }),
     ...(handovers.length > 0 && { handovers }),
     ...(votes !== '' && { votes }),
+    ...(formerAddresses !== '' && { formerAddresses }),
   };
 }
 

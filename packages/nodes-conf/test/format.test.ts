@@ -121,6 +121,15 @@ describe('a file', () => {
     expect(plain(parseNodesConf(file))).toEqual(plain(conf));
   });
 
+  it('keeps former addresses, and refuses malformed ones', () => {
+    const formerAddresses = '10.0.0.1:7000@17000,fe80::1%eth0:0@17001';
+    const conf = nodesConfFromJson(nodesConfToJson({ ...confOf({}), formerAddresses }));
+    expect(parseNodesConf(formatNodesConf(conf)).formerAddresses).toBe(formerAddresses);
+    for (const bad of ['', 'a:1', 'a b:1@2', 'a:1@65536']) {
+      expectRefusal(() => formatNodesConf({ ...conf, formerAddresses: bad }), 'BAD_VARS', 0);
+    }
+  });
+
   it('says nothing of votes where the node remembers none', () => {
     const file = formatNodesConf({ ...confOf({}), lastVoteEpoch: null });
     expect(file).not.toContain('lastVoteEpoch');

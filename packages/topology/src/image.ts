@@ -20,6 +20,7 @@ export interface DurableTable {
   readonly hasVoteMemory: boolean;
   readonly wasReset?: boolean;
   readonly handovers?: readonly Handover[];
+  readonly formerAddresses?: readonly NodeAddress[];
   readonly migratingSlots: ReadonlyMap<number, NodeIndex>;
   readonly importingSlots: ReadonlyMap<number, NodeIndex>;
   nodes(): IterableIterator<NodeIndex>;
@@ -48,6 +49,7 @@ export class TopologyImage implements DurableTable {
   readonly hasVoteMemory: boolean;
   readonly wasReset: boolean;
   readonly handovers: readonly Handover[];
+  readonly formerAddresses: readonly NodeAddress[];
   readonly migratingSlots: ReadonlyMap<number, NodeIndex>;
   readonly importingSlots: ReadonlyMap<number, NodeIndex>;
   readonly #ids: readonly string[];
@@ -69,6 +71,7 @@ export class TopologyImage implements DurableTable {
     this.hasVoteMemory = table.hasVoteMemory;
     this.wasReset = table.wasReset ?? false;
     this.handovers = table.handovers ?? [];
+    this.formerAddresses = table.formerAddresses ?? [];
     this.migratingSlots = openSlots(table.migratingSlots);
     this.importingSlots = openSlots(table.importingSlots);
     this.#ids = columns.id.slice(0, limit);

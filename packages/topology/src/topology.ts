@@ -40,15 +40,14 @@ export class Topology extends NodeTimes {
   currentEpoch = 0;
   /** The last epoch in which this node voted. */
   lastVoteEpoch = 0;
-  /**
-   * Whether {@link lastVoteEpoch} is known. False if it was lost, or if this node has a new
-   * identity and may have voted under the old one.
-   */
+  /** False if {@link lastVoteEpoch} was lost, or if this node has a new identity and may have voted under the old one. */
   hasVoteMemory = true;
   /** This node has had neither slots nor a primary since CLUSTER RESET or REPLICATE NO ONE. Its RDB file may still hold keys of its former shard. */
   wasReset = false;
   /** They are saved, so that a node that restarts asks the target before it serves the slots. */
   handovers: readonly Handover[] = [];
+  /** Addresses that members have had, the latest first. A member without an address may be at one of them. */
+  formerAddresses: readonly NodeAddress[] = [];
   /** The election of this node, while the primary that it replaced may still vote; otherwise null. */
   succession: Succession | null = null;
   /** Whether the cluster is served, as this node sees it. */

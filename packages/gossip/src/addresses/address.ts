@@ -28,10 +28,10 @@ export function samePlace(a: NodeAddress, b: NodeAddress): boolean {
 }
 
 /** Remembers an address that a member may have left, because another member may get it. */
-export function noteFormerAddress(context: GossipContext, address: NodeAddress): void {
+export function noteFormerAddress({ topology }: GossipContext, address: NodeAddress): void {
   if (address.host === '') return;
-  const others = context.formerAddresses.filter((one) => !samePlace(one, address));
-  context.formerAddresses = [{ ...address }, ...others].slice(0, FORMER_ADDRESSES_MAX);
+  const others = topology.formerAddresses.filter((one) => !samePlace(one, address));
+  topology.formerAddresses = [{ ...address }, ...others].slice(0, FORMER_ADDRESSES_MAX);
 }
 
 /**

@@ -8,7 +8,7 @@
 // makes this node try the known address again. The second is a claim that the member has moved (relocation.ts).
 //
 // Members may also have got each other's addresses. So one without an address is looked for at the addresses that members have had,
-// at each until some node answers there.
+// at each until some node answers there. nodes.conf keeps these addresses, because it has none for such a member.
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import {
@@ -74,7 +74,7 @@ function nextFormer(context: GossipContext, node: NodeIndex): NodeAddress | null
   if (!context.topology.hasStatus(node, StatusBit.noAddress)) return null;
   let next: NodeAddress | null = null;
   let earliestMs = Number.POSITIVE_INFINITY;
-  for (const address of context.formerAddresses) {
+  for (const address of context.topology.formerAddresses) {
     const triedMs = context.nameSearches.get(node)?.triedMs.get(address) ?? 0;
     if (triedMs < earliestMs) [next, earliestMs] = [address, triedMs];
   }

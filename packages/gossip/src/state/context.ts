@@ -208,8 +208,6 @@ export class GossipContext {
   };
   readonly sightings: Map<NodeIndex, Sighting> = new Map();
   readonly nameSearches: Map<NodeIndex, NameSearch> = new Map();
-  /** Addresses that members have had, the latest first; see name-search.ts. */
-  formerAddresses: readonly NodeAddress[] = [];
   readonly proofs: PeerProofs;
   readonly refusals: Refusals;
   readonly held: HeldMessages = new HeldMessages();

@@ -120,3 +120,17 @@ it.each([
     expect(machines.call(i, 'CLUSTER NODES')).toContain(`${original(i)}:6379`);
   }
 });
+
+it('heals when two nodes restart after each has dropped the address of the other', () => {
+  const machines = new Machines(['', ''], 2);
+  for (const i of [0, 1]) machines.stop(i);
+  for (const i of [0, 1]) {
+    machines.start(i, original(1 - i));
+    machines.time.advance(NODE_TIMEOUT_MS);
+    expect(machines.call(i, 'CLUSTER NODES')).toContain('noaddr');
+    machines.stop(i);
+  }
+  for (const i of [0, 1]) machines.start(i, original(1 - i));
+  machines.time.advance(5 * NODE_TIMEOUT_MS);
+  for (const [i, key] of KEYS.entries()) expect(machines.call(i, `INCR ${key}`)).toBe(1);
+});
