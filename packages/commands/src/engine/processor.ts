@@ -153,7 +153,11 @@ export class Processor {
   /** The cluster's table may have changed: clients that track, watch, wait or subscribe in slots that have left are notified. */
   clusterChanged(): void {
     this.#servedSlots.check();
-    if (this.#server.callDepth === 0) this.#units.confirm();
+    if (this.#server.callDepth !== 0) return;
+    this.#units.confirm();
+    // After a start or a promotion, SCAN must not miss the keys of this node's slots until the next tick.
+    const { shardImports, slotImports } = this.moves;
+    if (shardImports.slots.count > 0 && !this.availability.isBusy) slotImports.endInherited();
   }
 
   // ---- commands of clients ---------------------------------------------------------------------------------------

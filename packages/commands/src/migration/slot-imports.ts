@@ -285,6 +285,13 @@ export class SlotImports implements KeyObserver {
         this.end(one, 'failed', 'Timed out after too long with no interaction');
       }
     }
-    this.#moves.shardImports.settle(topology, (name) => this.isRunning(name));
+    this.endInherited();
+  }
+
+  /** See `ShardImports.settle`. */
+  endInherited(): void {
+    const { shardImports } = this.#moves;
+    const topology = this.#server.ports.cluster?.topology;
+    if (topology !== undefined) shardImports.settle(topology, (name) => this.isRunning(name));
   }
 }

@@ -138,6 +138,29 @@ it('a target that restarts from its file ends the migration at its replica too',
   expect([seen(moving, REPLICA), hiddenSlots(moving, REPLICA)]).toEqual([GONE, 0]);
 });
 
+it('a target whose file names a migration that has succeeded shows the keys from its start', () => {
+  const moving = arriving(new Moving());
+  moving.call(TARGET, 'SAVE');
+  moving.call(SOURCE, 'CLUSTER', 'RESUMESLOTMIGRATIONS');
+  moving.until('success');
+  moving.cluster.nodes[TARGET].kill();
+  moving.cluster.nodes[TARGET].start();
+  moving.cluster.advance(5);
+  expect(moving.call(TARGET, 'KEYS', '*')).toContain(keyOf(0, 0));
+});
+
+it('a replica that has missed the end of a migration shows the keys from its promotion', () => {
+  const moving = new Moving(1);
+  const { machine } = moving.cluster.nodes[TARGET].server.replication;
+  const begin = 'CLUSTER SYNCSLOTS ESTABLISH SOURCE s NAME n SLOTSRANGE 6000 6000';
+  machine.append(0, encodeCommand(begin.split(' ')));
+  moving.call(TARGET, 'SET', keyOf(6000, 0), 'moved');
+  moving.cluster.advance(1500);
+  expect(moving.call(REPLICA, 'DBSIZE')).toBe(0);
+  moving.call(REPLICA, 'CLUSTER', 'FAILOVER', 'TAKEOVER');
+  expect(moving.call(REPLICA, 'DBSIZE')).toBe(1);
+});
+
 it('a replica of Redis is not sent commands that it does not know', () => {
   const moving = new Moving();
   let received = '';

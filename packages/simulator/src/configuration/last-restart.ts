@@ -62,7 +62,6 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     node.start();
     yield untilAll((one) => one.isUp && one.server.state !== 'running' && 'does not load its data');
     if (!node.isUp) throw new InvariantError('Q9', node.index, 'does not start from its own files');
-    yield untilAll((one) => hidesOwnSlots(one) && 'hides the keys of its own slots');
     const nowMs = Math.max(before.clocks.wallMs(), node.server.clocks.wallMs());
     const compare = (skips?: (slot: number) => boolean): Verdict =>
       changed(factsOf(before, nowMs, skips), factsOf(node.server, nowMs, skips));
@@ -80,11 +79,6 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
 
 const isSource = ({ isUp, server }: SimulatedNode): boolean =>
   isUp && server.replication.role !== 'replica';
-
-/** A file can name a migration that has succeeded since. The next tick ends it. */
-const hidesOwnSlots = (node: SimulatedNode): boolean =>
-  isSource(node) &&
-  [...node.server.processor.moves.shardImports.slots].some((slot) => owns(node, slot));
 
 /** Settings, users, libraries and the keys that have not expired at `nowMs`; one a line, sorted. */
 function factsOf(
