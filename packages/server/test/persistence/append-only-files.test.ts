@@ -192,6 +192,18 @@ describe('a rewrite', () => {
     expect(node.lines.join('\n')).toContain('rewrite failed: openAppend: Too many open files');
   });
 
+  it('of a missing base is repeated every second while it fails at once', () => {
+    const node = appending();
+    node.run('CONFIG SET appendonly no');
+    const repair = failing(node, 'openAppend', 'ENOSPC');
+    node.run('CONFIG SET appendonly yes');
+    node.time.advance(6000);
+    expect(node.run('INFO persistence')).toContain('aof_last_bgrewrite_status:err');
+    repair();
+    node.time.advance(2000);
+    expect(node.run('INFO persistence')).toContain('aof_last_bgrewrite_status:ok');
+  });
+
   it('keeps history files for the set time', () => {
     const node = appending('slotmesh-aof-history-seconds 100');
     node.time.advance(1000);

@@ -7,7 +7,11 @@ const FAILURES_BEFORE_BACKOFF = 3;
 const RETRY_MS = 1000;
 const BACKOFF_MS = 60_000;
 const BACKOFF_MS_MAX = 3_600_000;
-/** Without a base nothing is durable, so the pause is short. */
+/**
+ * Without a base, a primary refuses writes and a replica cannot be promoted. So the pause only limits the wasted work: it is this
+ * many times as long as the failed attempt.
+ */
+const URGENT_BACKOFF_FACTOR = 10;
 const URGENT_BACKOFF_MS_MAX = 10_000;
 
 export class RewriteRules {
@@ -39,7 +43,8 @@ export class RewriteRules {
     if (this.failuresInRow === 0) return true;
     const doublings = this.failuresInRow - FAILURES_BEFORE_BACKOFF;
     const pauseMs = doublings < 0 ? RETRY_MS : BACKOFF_MS * 2 ** doublings;
-    const pauseMsMax = isUrgent ? URGENT_BACKOFF_MS_MAX : BACKOFF_MS_MAX;
+    const urgentMs = Math.max(RETRY_MS, URGENT_BACKOFF_FACTOR * (this.#endedMs - this.startedMs));
+    const pauseMsMax = isUrgent ? Math.min(urgentMs, URGENT_BACKOFF_MS_MAX) : BACKOFF_MS_MAX;
     return nowMs - this.#endedMs >= Math.min(pauseMs, pauseMsMax);
   }
 
