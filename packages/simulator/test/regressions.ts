@@ -29,6 +29,16 @@ const BUGS: readonly Regression[] = [
     what: 'I7: an import used up its snapshots while a shard was down for half a second',
   },
   {
+    seed: 790_000_227,
+    settings: { judge: 'disk', configured: true },
+    what: 'P11: nodes forgot former addresses in restarts, so none found a primary that had lost all addresses',
+  },
+  {
+    seed: 787_000_153,
+    settings: { judge: 'durable', configured: true },
+    what: 'Q9: after a start, a loaded migration hid the keys of own slots until the next tick',
+  },
+  {
     seed: 788_000_122,
     settings: { judge: 'durable', configured: true },
     what: 'W1: a primary lost its slots and its record before it had led, and never saved its keys',
@@ -248,14 +258,14 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 789_000_229,
+    settings: { judge: 'nodes', configured: true },
+    what: 'Q5: the rest began before a replica migrated, because new nodes did not know of the orphan',
+  },
+  {
     seed: 788_000_157,
     settings: { judge: 'nodes', configured: true },
     what: 'D7: a primary that was still loading its RDB file counted as empty',
-  },
-  {
-    seed: 787_000_153,
-    settings: { judge: 'durable', configured: true },
-    what: 'Q9: keys were compared before the tick that ends a loaded migration',
   },
   {
     seed: 787_000_186,

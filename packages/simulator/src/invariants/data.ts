@@ -343,6 +343,9 @@ export function replicationGap({ nodes }: Pick<World, 'nodes'>, isThorough = fal
  * Q6. A primary that has lost its last replica gets one from a primary with several, if the migration barrier leaves enough there. The
  * replicas decide on their own which one moves, so this takes some time. Returns a primary that waits for a replica which another one
  * can spare. All tables must agree.
+ *
+ * A node that has joined or restarted since does not know that the primary had a replica. So the table of the replica that has to move
+ * decides: the one with the smallest id in the largest shards.
  */
 export function orphan({ nodes, options }: Pick<World, 'nodes' | 'options'>): Verdict {
   const { allowReplicaMigration = true, migrationBarrier = 1 } = options.cluster;
@@ -350,17 +353,19 @@ export function orphan({ nodes, options }: Pick<World, 'nodes' | 'options'>): Ve
   const replicas = (node: SimNode): number => {
     return knows(nodes[0], node) ? topology.replicasOf(topology.find(node.id)).length : 0;
   };
-  const spare = nodes.find((node) => replicas(node) >= Math.max(2, migrationBarrier + 1));
+  const most = Math.max(2, migrationBarrier + 1, ...nodes.map(replicas));
+  const largest = nodes.filter((node) => replicas(node) === most);
+  const [spare] = nodes
+    .filter((node) => largest.some(({ id }) => id === idOfPrimary(node)))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
   if (!allowReplicaMigration || !spare || topology.clusterState !== 'ok') return null;
   const waiting = nodes.find((node) => {
-    const hadOne = nodes.every(({ topology: other }) => {
-      const there = other.find(node.id);
-      return there !== NO_NODE && other.hasStatus(there, StatusBit.migrateTo);
-    });
-    return hadOne && topology.isVoter(topology.find(node.id)) && replicas(node) === 0;
+    const there = spare.topology.find(node.id);
+    const hadOne = there !== NO_NODE && spare.topology.hasStatus(there, StatusBit.migrateTo);
+    return hadOne && spare.topology.isVoter(there) && replicas(node) === 0;
   });
   if (waiting === undefined) return null;
-  return `node ${waiting.index} has no replica, and node ${spare.index} has ${replicas(spare)}`;
+  return `node ${waiting.index} has no replica, and the primary of node ${spare.index} has ${most}`;
 }
 
 /** Of a primary without its data. Times are by its clock. */
