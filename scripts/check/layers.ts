@@ -39,22 +39,6 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['slot-store', pure('crc16-slots')],
   // Its folder `async` runs the rules on the caller's client.
   ['slot-migration', { ...pure('crc16-slots', 'resp'), impureFolder: 'async' }],
-  [
-    'operator',
-    pure(
-      'crc16-slots',
-      'machine',
-      'rdb',
-      'replication',
-      'resp',
-      'slot-migration',
-      'aof',
-      'command-table',
-      'router',
-    ),
-  ],
-  // Only re-exports, for released programs.
-  ['migration', pure('operator', 'slot-migration', 'slot-store')],
   ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
   ['topology', pure('crc16-slots')],
   ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file', 'kernels')],
@@ -74,6 +58,22 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     'proxy-core',
     pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics'),
   ],
+  [
+    'operator',
+    pure(
+      'crc16-slots',
+      'machine',
+      'rdb',
+      'replication',
+      'resp',
+      'slot-migration',
+      'aof',
+      'command-table',
+      'router',
+    ),
+  ],
+  // Only re-exports, for released programs.
+  ['migration', pure('operator', 'slot-migration', 'slot-store')],
   ['observer', pure('crc16-slots', 'resp', 'slot-migration', 'operator', 'metrics', 'router')],
   [
     'commands',

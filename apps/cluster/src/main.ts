@@ -47,7 +47,7 @@ interface Tool {
 
 /** Runs the tool; `args` begin with the command. Sets the exit code. */
 export async function main(args: readonly string[]): Promise<void> {
-  process.stdout.on('error', () => undefined);
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   process.exitCode = await execute(args, process);
 }
 
@@ -165,9 +165,14 @@ async function importData(
   const perform = <T>(task: Task<T>) =>
     new Promise<T>((done, failed) => job.run(task, done, failed));
   const signal = new StopSignal();
+  // A terminal that closes sends SIGHUP twice.
+  const hangUp = (): void => signal.stop(new Stopped());
   const stop = (): void => {
-    if (signal.isStopped) process.exit(INTERRUPTED);
-    signal.stop(new Stopped());
+    if (signal.isStopped) {
+      job.remindOfFence();
+      process.exit(INTERRUPTED);
+    }
+    hangUp();
   };
   let timer: NodeJS.Timeout | undefined;
   try {
@@ -175,7 +180,7 @@ async function importData(
     output.plan({ lines, steps: [] });
     if (start === null || options.isDryRun) return DONE;
     if (!options.isConfirmed && !(await confirm(options.isJson))) return STOPPED;
-    process.on('SIGINT', stop).on('SIGTERM', stop);
+    process.on('SIGINT', stop).on('SIGTERM', stop).on('SIGHUP', hangUp);
     if (timeLimitMs < DELAY_MS_MAX) {
       timer = setTimeout(() => signal.stop(new Stopped('timeLimit')), timeLimitMs);
     }
@@ -191,7 +196,7 @@ async function importData(
     return STOPPED;
   } finally {
     clearTimeout(timer);
-    process.off('SIGINT', stop).off('SIGTERM', stop);
+    process.off('SIGINT', stop).off('SIGTERM', stop).off('SIGHUP', hangUp);
     job.close();
   }
 }

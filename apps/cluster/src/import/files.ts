@@ -1,8 +1,8 @@
 // The files of an import. It reads them several times, and gets the same bytes each time or an error.
 
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { basename } from 'node:path';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { crc32, type Manifest } from '@slotmesh/aof';
 import { ImportError, type ImportFile, type OpenFiles } from '@slotmesh/operator/internal';
 import { concatBytes } from '@slotmesh/resp/internal';
@@ -36,6 +36,7 @@ class CheckedFiles implements OpenFiles {
     this.manifest = this.#source.manifest;
     this.isSingle = location.isSingle;
     try {
+      guarded(() => refuseNewerRdb(path, location.path, this.manifest));
       this.name = `${basename(location.path)} (SHA-256 ${this.#hash().slice(0, 16)})`;
     } catch (error) {
       this.close();
@@ -89,6 +90,20 @@ class CheckedFiles implements OpenFiles {
       `${this.#path} has changed during the import. ${advice}`,
     );
   }
+}
+
+/** A server leaves its append-only files behind when they are turned off, so in its folder they may be stale. */
+function refuseNewerRdb(given: string, chosen: string, { base, incrementals }: Manifest): void {
+  if (!statSync(given).isDirectory()) return;
+  const timeOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const last = incrementals.at(-1) ?? base;
+  const writtenMs = timeOf(last === null ? chosen : join(dirname(chosen), last.name));
+  const files = readdirSync(given).filter((name) => /(?<!\.base)\.rdb$/.test(name));
+  const newer = files.map((name) => join(given, name)).find((path) => timeOf(path) > writtenMs);
+  if (newer === undefined) return;
+  throw new SourceError(
+    `${newer} is newer than the append-only file. Give either it or ${chosen} in --from`,
+  );
 }
 
 function guarded<T>(act: () => T, advice = ''): T {

@@ -73,7 +73,7 @@ export function readImport(
     );
     return {
       ...command,
-      from: accessTo(side, forSource),
+      from: { ...accessTo(side, forSource), cliFlags: cliFlagsOf(side, own) },
       writesStopped,
       sentinel: { name, access },
     };
@@ -83,6 +83,19 @@ export function readImport(
   }
 }
 
+/** Those of redis-cli for the same login and TLS. It asks for the password. */
+function cliFlagsOf({ credentials, tls }: Side, flags: Record<string, unknown>): string[] {
+  const texts = { ...flags, user: credentials?.user } as Record<string, string | undefined>;
+  return [
+    ...['user', 'cacert', 'cert', 'key', 'sni'].flatMap((name) =>
+      texts[name] ? [`--${name}`, texts[name]] : [],
+    ),
+    ...(credentials ? ['--askpass'] : []),
+    ...(tls ? ['--tls'] : []),
+    ...(flags.insecure ? ['--insecure'] : []),
+  ];
+}
+
 /** Replaces the cluster's flags and variable in a message by those of the source. */
 function forSource(message: string): string {
   return message
@@ -90,6 +103,7 @@ function forSource(message: string): string {
       'REDISCLI_AUTH, with --pass-file or with --pass',
       'SLOTMESH_FROM_AUTH or with --pass-file',
     )
+    .replace('(--user)', "$&. A Sentinel's own password goes into SLOTMESH_SENTINEL_AUTH")
     .replace(/--pass$/, '--pass-file')
     .replaceAll(/(?<![\w/])--(?=[a-z])/g, `--${PREFIX}`);
 }

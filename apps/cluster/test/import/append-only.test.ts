@@ -1,6 +1,6 @@
 // `slotmesh import` from append-only files and folders.
 
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { functionPayload } from '@slotmesh/rdb';
 import { encodeCommands } from '@slotmesh/resp';
@@ -50,6 +50,18 @@ function folderWith(files: Record<string, string>): string {
 
 const fileWith = (text: string, name = 'appendonly.aof') =>
   join(folderWith({ [name]: text }), name);
+
+it('does not choose between an append-only file and a newer RDB file', async () => {
+  const folder = folderWith({ 'appendonly.aof': resp('SET a 1'), 'dump.rdb': RDB });
+  utimesSync(join(folder, 'appendonly.aof'), 2000, 2000);
+  expect(await tool(importing(nodes[0], folder))).toEqual({
+    code: 1,
+    output: expect.stringContaining('dump.rdb is newer'),
+  });
+  utimesSync(join(folder, 'dump.rdb'), 1000, 1000);
+  await run(folder);
+  expect(await get('a')).toBe('1');
+});
 
 it.each([
   ['a preamble', RDB + resp('DECRBY a 70'), '30', '1 keys were compared, and then 1 commands'],

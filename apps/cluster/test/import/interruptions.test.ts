@@ -24,7 +24,7 @@ import {
   pair,
   write,
 } from './lifetimes.ts';
-import { fillAllTypes, STANDALONE, succeed } from './scene.ts';
+import { fillAllTypes, STANDALONE, succeed, tool } from './scene.ts';
 
 const DURABLE = ['--replicas', '2', '--durable', '--single-shard'];
 const CUT_OVER = ['--cut-over', '--stop-limit', '60'];
@@ -125,6 +125,43 @@ describeWithRedis('an import', () => {
     await succeed(...importing(target, trap.address, '--cut-over'));
     await ledger.check([target]);
     await expectCopies(source, [target]);
+  });
+
+  it('lifts the fence when its terminal closes', async () => {
+    const { source, target } = await pair(redisServer);
+    const trap = await fenceTrap(source);
+    const running = follow(target, trap.address, ...CUT_OVER);
+    const release = await trap.fenced;
+    const ended = running.end('SIGHUP');
+    release();
+    expect(await ended).toMatchObject({ code: 3 });
+    expect(await source.call('SET', 'later', 1)).toBe('OK');
+  });
+
+  it('can be aborted if one shard serves, and another lacks verified data', async () => {
+    const fleet = newFleet();
+    const [[source], nodes] = await Promise.all([
+      fleet.start([redisServer], STANDALONE),
+      cluster(fleet, 2, []),
+    ]);
+    await source.call('MSET', 'a', 1, 'b', 2);
+    const running = follow(nodes[0], source);
+    await running.printed(CAUGHT_UP);
+    await running.end('SIGINT');
+    const { id } = await recordOf(nodes[0]);
+    await nodes[0].call('CLUSTER', 'IMPORT', 'REPAIR', id, 0, 0, 1, '');
+    await nodes[0].call('CLUSTER', 'IMPORT', 'FINISH', id, '0,1');
+    expect(await errorOf(nodes[1], 'CLUSTER', 'IMPORT', 'FINISH', id, '0,1')).toContain('has lost');
+    const again = importing(nodes[0], source, '--cut-over');
+    expect(await tool(again)).toEqual({ code: 1, output: expect.stringContaining('--abort') });
+    await succeed(...importing(nodes[0], source, '--abort'));
+    expect(await tool(again)).toEqual({
+      code: 1,
+      output: expect.stringContaining('lacks its part'),
+    });
+    await nodes[0].call('FLUSHALL');
+    await succeed(...again);
+    expect(await Promise.all(nodes.map((node) => node.call('DBSIZE')))).toEqual([1, 1]);
   });
 
   it('lifts the fence when the primary is killed behind it, and cuts over to the successor', async () => {

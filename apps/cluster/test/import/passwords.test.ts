@@ -88,6 +88,7 @@ it('does so for TLS too', async () => {
 it.each([
   '--join --requirepass hunter2',
   '--jion redis://:hunter2@db1',
+  '--port 1 --bind redis://:hunter2@db1..',
   '--shards 1 -a hunter2',
   '--requirepas=hunter2',
   'redis://:a//hunter2@db1',
@@ -95,7 +96,7 @@ it.each([
   const bin = fileURLToPath(new URL('../../../node/bin/slotmesh-node', import.meta.url));
   const options = { cwd: testFolder(), encoding: 'utf8', timeout: 30_000 } as const;
   const { stdout, stderr } = spawnSync(process.execPath, [bin, ...line.split(' ')], options);
-  expect(stdout + stderr).toMatch(/^(?!.*hunter2).*fatal/is);
+  expect(stdout + stderr).toMatch(/^(?!.*hunter2).*(fatal|could not)/is);
 });
 
 it('a node removes its passwords from the process list', () => {

@@ -56,13 +56,23 @@ describeWithNewerServers(
         ['SELECT', 1],
         ...Array.from({ length: 100 }, (_, i) => ['SET', i, page]),
       ]);
-      const limit = (await infoNumber(source, 'used_memory')) + 2_000_000;
+      await pipeline(source, [
+        ['RPUSH', 'list', 1, page.repeat(40), 2],
+        ['HSET', 'hash', 'a', 1, 'b', page.repeat(40)],
+        ['XADD', 'stream', '*', 'a', page.repeat(40)],
+      ]);
+      const limit = (await infoNumber(source, 'used_memory')) + 3_000_000;
       await source.call('CONFIG', 'SET', 'maxmemory', limit, 'maxmemory-policy', 'allkeys-lru');
       expect(await tool(cutOver(target, source))).toEqual(refusal('lower its repl-backlog-size'));
       await source.call('CONFIG', 'SET', 'repl-backlog-size', '100kb');
-      await succeed(...cutOver(target, source));
+      const output = await succeed(...cutOver(target, source));
+      expect(output.match(/(?<=")\w+(?=" in database 0)/g)!.sort()).toEqual([
+        'hash',
+        'list',
+        'stream',
+      ]);
       expect(await infoNumber(source, 'evicted_keys')).toBe(0);
-      expect(await target.call('DBSIZE')).toBe(1500);
+      expect(await target.call('DBSIZE')).toBe(1503);
     });
 
     it('sends large values in pieces while they change, and whole only if they differ', async () => {
@@ -130,6 +140,7 @@ describeWithNewerServers(
       const { source, target } = await pair(kind);
       await source.call('SET', 'balance', 100);
       await succeed(...cutOver(target, source));
+      expect(await succeed(...importing(target, source, '--abort'))).toContain('To lift the fence');
       await source.call('PUBLISH', 'channel', 1);
       expect(await succeed(...cutOver(target, source))).toContain('Nothing to do');
       await source.call('CONFIG', 'SET', 'min-replicas-to-write', 0);
@@ -177,7 +188,9 @@ describeWithNewerServers(
       await running.end('SIGINT');
       const url = `redis://mover:pw@${sentinel.address}`;
       expect(await tool(cutOver(target, url))).toEqual(refusal('--sentinel-name'));
-      await succeed(...cutOver(target, url, '--sentinel-name', 'shop'));
+      expect(await succeed(...cutOver(target, url, '--sentinel-name', 'shop'))).toContain(
+        `-p ${source.port} --user mover --askpass CONFIG`,
+      );
       expect(await target.call('GET', 'a')).toBe('1');
       expect(await errorOf(source, 'SET', 'a', 2)).toMatch(/^NOREPLICAS/);
     });

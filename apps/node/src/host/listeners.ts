@@ -4,6 +4,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { ListenError, type Listener, type TcpListenOptions } from '@slotmesh/io';
+import { withoutPassword } from '@slotmesh/resp/internal';
 import { type Config, errorText, type Log } from '@slotmesh/server';
 
 /** Errors that are ignored for an optional address (`-` prefix): the machine lacks the address or its family. */
@@ -114,7 +115,7 @@ export class Listeners<Service extends { readonly port: number }> {
       if (!(error instanceof ListenError)) throw error;
       if (isOptional && MAY_BE_MISSING.has(error.code)) return 'skipped';
       this.#log.warning(
-        `Warning: Could not create server TCP listening socket ${text}:${port}: bind: ${errorText(error)}`,
+        `Warning: Could not create server TCP listening socket ${withoutPassword(text)}:${port}: bind: ${errorText(error)}`,
       );
       return 'failed';
     }

@@ -1,7 +1,8 @@
 // `slotmesh import`: decides from the shards' records what is left to do. docs/internals/import.md has the design.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
 import { keyCountOf } from '@slotmesh/slot-migration';
-import type { ImportRecord } from '@slotmesh/slot-migration/internal';
+import { hasReached, type ImportRecord } from '@slotmesh/slot-migration/internal';
 import { Disruption, ImportError, refuse, retry } from './errors.ts';
 import { planFileImport } from './file/file-import.ts';
 import { FileSource } from './file/file-source.ts';
@@ -9,6 +10,7 @@ import { finish, type ImportPlan, type Job, REPLICAS_MS_MAX } from './job.ts';
 import { hasFenced, planLiveImport } from './live/live-import.ts';
 import type { ImportCommand, ImportFile, ImportHost, OpenFiles } from './ports.ts';
 import { requireImporters } from './preflight.ts';
+import { nameOf } from './servers.ts';
 import { Fence } from './source/fence.ts';
 import { laterWrites } from './source/later-writes.ts';
 import { Source } from './source/source.ts';
@@ -26,6 +28,7 @@ export class Import {
   readonly #command: ImportCommand;
   readonly #job: Job;
   readonly #source: Source | null;
+  readonly #fence: Fence | null;
   #files: OpenFiles | null = null;
 
   constructor(command: ImportCommand, { time, cluster, output, uniqueId }: ImportHost) {
@@ -41,6 +44,7 @@ export class Import {
     this.#job = { target: new Target(cluster), output, uniqueId, disrupted };
     this.#source =
       command.from && 'address' in command.from ? new Source(command.from, command.sentinel) : null;
+    this.#fence = this.#source && new Fence(this.#source, this.#job);
     this.#scheduler = new Scheduler(time);
   }
 
@@ -51,11 +55,21 @@ export class Import {
 
   /** Changes nothing. @throws ImportError, MigrationError */
   *plan(): Task<ImportPlan> {
+    let shards: readonly Shard[] = [];
     try {
-      return yield* this.#plan();
+      shards = yield* this.#job.target.shards();
+      return yield* this.#plan(shards);
     } catch (error) {
+      if (shards.some(({ record }) => record?.state === 'fenced')) {
+        for (const line of yield* this.#fenceWarnings()) this.#job.output.note(line);
+      }
       throw error instanceof Disruption ? new ImportError('REFUSED', error.message) : error;
     }
+  }
+
+  /** For a process that ends at once. */
+  remindOfFence(): void {
+    this.#fence?.remind();
   }
 
   close(): void {
@@ -64,20 +78,35 @@ export class Import {
     this.#files?.close();
   }
 
-  *#plan(): Task<ImportPlan> {
+  *#fenceWarnings(): Task<string[]> {
+    return this.#fence === null ? [] : yield* this.#fence.warnings();
+  }
+
+  *#plan(shards: readonly Shard[]): Task<ImportPlan> {
     const job = this.#job;
     const { from, aborts } = this.#command;
-    const shards = yield* job.target.shards();
     requireImporters(shards);
     const unfinished = shards.flatMap(({ record, isImporting }) => (isImporting ? record?.id : []));
     const done = shards.flatMap(({ record }) => (record?.state === 'done' ? record : []));
     const decided = done.find(({ id }) => unfinished.includes(id));
     if (decided !== undefined) {
+      const marks = [
+        ...decided.parts.map(({ position }) => position?.offset ?? 0),
+        decided.repairs ?? 0,
+      ];
+      const lacking = shards.find(
+        ({ record }) => record?.id === decided.id && !hasReached(record, marks),
+      );
+      if (lacking !== undefined) {
+        const problem = `${nameOf(lacking)} has lost verified data, and other shards serve theirs`;
+        if (!aborts) refuse(`${problem}. Give --abort. ${AGAIN}`);
+        const { lines, start } = yield* this.#planAbort(shards);
+        return { lines: [...lines, `Warning: ${problem}. ${AGAIN}.`], start };
+      }
       if (aborts) refuse('a shard serves clients already. Finish the import without --abort');
-      const offsets = decided.parts.map(({ position }) => position?.offset ?? 0);
       const changeSince = () => retry(null, job.disrupted, () => this.#changeSince(decided));
       const start = function* () {
-        yield* finish(job, decided.id, [...offsets, decided.repairs ?? 0], null);
+        yield* finish(job, decided.id, marks, null);
         const change = yield* changeSince();
         if (change !== null)
           throw new ImportError('DATA_DIFFER', `all shards serve clients, but ${change}. ${AGAIN}`);
@@ -90,6 +119,14 @@ export class Import {
     const hasKeys = shards.some(({ info }) => keyCountOf(info) > 0);
     const finished = done.find((one) => one.source === source.name);
     if (unfinished.length === 0 && hasKeys && finished !== undefined) {
+      const filled = done
+        .filter(({ id }) => id === finished.id)
+        .reduce((sum, { slots }) => sum.union(slots), SlotSet.EMPTY);
+      const empty = shards.find(
+        ({ slots, info }) => keyCountOf(info) === 0 && slots.difference(filled).count > 0,
+      );
+      if (empty)
+        refuse(`${nameOf(empty)} lacks its part of the import from ${source.name}. ${AGAIN}`);
       const change = yield* this.#changeSince(finished);
       if (change !== null)
         refuse(`an import from ${source.name} has finished, but ${change}. ${AGAIN}`);
@@ -97,7 +134,7 @@ export class Import {
       return { lines: [line], start: null };
     }
     return yield* source instanceof Source
-      ? planLiveImport(job, shards, source, this.#command)
+      ? planLiveImport(job, shards, source, this.#fence!, this.#command)
       : planFileImport(job, shards, source);
   }
 
@@ -117,17 +154,23 @@ export class Import {
     const { target, disrupted } = job;
     const importing = shards.filter(({ isImporting }) => isImporting);
     if (importing.length === 0)
-      return { lines: ['Nothing to do: no import is under way.'], start: null };
+      return {
+        lines: ['Nothing to do: no import is under way.', ...(yield* this.#fenceWarnings())],
+        start: null,
+      };
     const keys = importing.reduce((sum, { info }) => sum + keyCountOf(info), 0);
     const isFenced = importing.some(({ record }) => record?.state === 'fenced');
     const source = isFenced ? this.#source : null;
     const lines = [
       `1. Delete the ${keys} keys of the unfinished import, and let the cluster serve clients.`,
     ];
-    const fence = source && new Fence(source, job);
+    const fence = source && this.#fence;
     if (source && hasFenced(shards, source, yield* source.primaries()))
       lines.push('Before that, lift the fence from the source.');
-    else if (isFenced) lines.push('Warning: the source may be fenced. Give --from to lift that.');
+    else if (isFenced)
+      lines.push(
+        'Warning: the source may be fenced. To lift that, add --from before you confirm. Afterwards, --abort with --from prints the commands.',
+      );
     const start = function* (signal: StopSignal) {
       if (fence !== null) yield* fence.lift();
       yield* retry(signal, disrupted, function* () {

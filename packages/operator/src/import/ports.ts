@@ -9,6 +9,8 @@ import type { Time } from './tasks.ts';
 /** How the servers of one side are reached. */
 export interface ImportAccess {
   readonly address: NodeAddress;
+  /** Those with which redis-cli logs in there. */
+  readonly cliFlags?: readonly string[];
   /** Connects and logs in. A `ReplyError` is the server's refusal of the login. */
   open(
     address: NodeAddress,

@@ -43,6 +43,17 @@ export const IMPORT_EXTENSION = 'slotmesh-import';
 
 const STATES: readonly unknown[] = ['copying', 'fenced', 'done'];
 
+/** Whether a shard has the data that were verified. `marks`: the offset of each part, and then the number of the last repair, if any. */
+export function hasReached(
+  { parts, repairs = 0 }: ImportRecord,
+  marks: readonly number[],
+): boolean {
+  const hasOffsets = parts.every(
+    ({ position }, i) => position !== null && position.offset >= marks[i],
+  );
+  return hasOffsets && repairs >= (marks[parts.length] ?? 0);
+}
+
 /** One line of ASCII. */
 export function formatImportRecord(record: ImportRecord): string {
   const escaped = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;

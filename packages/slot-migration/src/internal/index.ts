@@ -25,6 +25,7 @@ export {
 export { readSlotLoads } from '../coordinator/slot-loads.ts';
 export {
   formatImportRecord,
+  hasReached,
   IMPORT_EXTENSION,
   IMPORT_FAILED,
   IMPORT_POSITION,

@@ -1,5 +1,6 @@
 // The import { keyCountOf } from '@slotmesh/slot-migration';
 
+import { infoOf } from '@slotmesh/resp/internal';
 import { keyCountOf } from '@slotmesh/slot-migration';
 import type { ImportRecord } from '@slotmesh/slot-migration/internal';
 import { all, ImportError, refuse, retry, Stopped } from '../errors.ts';
@@ -16,10 +17,11 @@ import { keyText } from '../key-states.ts';
 import type { ImportCommand } from '../ports.ts';
 import { checkRoom, crossSlotRemarks, listed, megabytes } from '../preflight.ts';
 import { Channel, nameOf } from '../servers.ts';
-import { Fence, READ_FENCE, showsFence } from '../source/fence.ts';
+import { type Fence, READ_FENCE, showsFence } from '../source/fence.ts';
 import { Follower } from '../source/follower.ts';
+import { roomOf } from '../source/pace.ts';
 import { hasLayout, historiesOf, type Source, type SourcePrimary } from '../source/source.ts';
-import { checkBacklogRoom, loadOf, remarksOn, requireSource } from '../source/source-checks.ts';
+import { checkSourceRoom, loadOf, remarksOn, requireSource } from '../source/source-checks.ts';
 import { requireHistory } from '../source/source-link.ts';
 import { LostRecord, type Shard } from '../target.ts';
 import { now, StopSignal, scheduler, sleep, type Task } from '../tasks.ts';
@@ -34,11 +36,14 @@ export function* planLiveImport(
   job: Job,
   shards: readonly Shard[],
   source: Source,
+  fence: Fence,
   command: ImportCommand,
 ): Task<ImportPlan> {
   const { target } = job;
   const { cutsOver, writesStopped, stopMsMax } = command;
   const primaries = yield* source.primaries();
+  // This comes first, because the other checks take memory too.
+  const tightRooms = primaries.flatMap(checkSourceRoom);
   yield* requireSource(source, primaries, shards, command);
   const libraries = yield* source.libraries(primaries);
   const running = runningImport(shards);
@@ -50,7 +55,6 @@ export function* planLiveImport(
   const ownsFence = hasFenced(shards, source, primaries);
   const [values] = yield* source.channel.exchange(primaries[0], [READ_FENCE]);
   const keepsFence = showsFence(values) && !ownsFence;
-  const fence = new Fence(source, job);
   const rules = { fence: writesStopped ? null : fence, keepsFence, stopMsMax };
   const lastSteps = writesStopped ? [STEPS.quiet, STEPS.compare] : [STEPS.compare, STEPS.fence];
   const keys = primaries.reduce((sum, { info }) => sum + keyCountOf(info), 0);
@@ -65,7 +69,7 @@ export function* planLiveImport(
     ...(resumed === null ? yield* requireEmpty(target, shards, libraries) : []),
     ...(keepsFence ? ['The source takes no writes: an earlier cut-over has fenced it.'] : []),
     ...(ownsFence || (cutsOver && !writesStopped) ? yield* fence.describe(primaries) : []),
-    ...primaries.flatMap(checkBacklogRoom),
+    ...tightRooms,
     ...(yield* checkRoom(target, shards, loadOf(primaries, libraries))),
     ...(yield* remarksOn(source, primaries, target, shards)),
     ...(yield* crossSlotRemarks(target, shards)),
@@ -76,7 +80,9 @@ export function* planLiveImport(
     for (let record = resumed, restarts = 0; ; record = null, restarts++) {
       record ??= yield* begin(job, signal, source.name, primaries);
       try {
-        return yield* new LiveImport(job, source, record, rules).run(signal, cutsOver);
+        const result = yield* new LiveImport(job, source, record, rules).run(signal, cutsOver);
+        yield* all(primaries.map((primary) => noteEvictions(job, source, primary)));
+        return result;
       } catch (error) {
         // An aborted import stays aborted, and the keys of one that has finished stay.
         const isLost = error instanceof LostRecord && restarts < RESTARTS_MAX;
@@ -86,6 +92,19 @@ export function* planLiveImport(
     }
   };
   return { lines, start };
+}
+
+/** The cluster has followed them, so no comparison shows them. */
+function* noteEvictions({ output }: Job, { channel }: Source, primary: SourcePrimary): Task<void> {
+  if (roomOf(primary.info) === Number.POSITIVE_INFINITY) return;
+  const info = infoOf(
+    ...(yield* channel.exchange(primary, [['INFO', 'stats']], WATCH_INTERVAL_MS)),
+  );
+  const keys = Number(info.get('evicted_keys')) - Number(primary.info.get('evicted_keys'));
+  if (keys > 0)
+    output.note(
+      `Warning: ${nameOf(primary)} has evicted ${keys} keys during this run. The cluster lacks them too.`,
+    );
 }
 
 /** Whether an interrupted cut-over may have fenced this source. @throws ImportError if it was another one, whose fence would be forgotten */

@@ -54,9 +54,15 @@ export function showsFence(reply: unknown): boolean {
   return replicas >= FENCE && lag > 0;
 }
 
-function liftingLine({ address: { host, port } }: Server, values: Values): string {
-  const word = /^[\w./:-]+$/.test(host) ? host : `'${host.replaceAll("'", "'\\''")}'`;
-  const cli = `redis-cli ${port === 0 ? `-s ${word}` : `-h ${word} -p ${port}`}`;
+function liftingLine(
+  { access }: Source,
+  { address: { host, port } }: Server,
+  values: Values,
+): string {
+  const quoted = (word: string) =>
+    /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  const place = port === 0 ? ['-s', host] : ['-h', host, '-p', `${port}`];
+  const cli = ['redis-cli', ...place, ...(access.cliFlags ?? [])].map(quoted).join(' ');
   const commands = commandsFor(raised(values), lowered(values));
   return `To lift the fence by hand: ${commands.map((words) => `${cli} ${words.join(' ')}`).join('; ')}`;
 }
@@ -77,14 +83,37 @@ export class Fence {
   /** For the plan: the commands that lift the fence, and the replicas that it would miss. */
   *describe(primaries: readonly SourcePrimary[]): Task<string[]> {
     const lines: string[] = [];
-    const { channel } = this.#source;
+    const source = this.#source;
     const describe = function* (server: Server): Task<void> {
-      lines.push(liftingLine(server, valuesIn((yield* channel.call(server, [READ_FENCE]))[0])));
+      lines.push(
+        liftingLine(
+          source,
+          server,
+          valuesIn((yield* source.channel.call(server, [READ_FENCE]))[0]),
+        ),
+      );
     };
     for (const primary of primaries) yield* describe(primary);
     lines.push(...(yield* this.#atReplicas(primaries, describe, NOT_FENCED)));
     for (const line of lines) this.#printed.add(line);
     return lines;
+  }
+
+  /** For a run that does not lift the fence: what the operator has to know if there is one. */
+  *warnings(): Task<string[]> {
+    const lines: string[] = [];
+    yield* failureOf(this.#warn(lines));
+    return lines;
+  }
+
+  *#warn(lines: string[]): Task<void> {
+    for (const primary of yield* this.#source.primaries()) {
+      if (!showsFence((yield* this.#source.channel.call(primary, [READ_FENCE]))[0])) continue;
+      lines.push(
+        `Warning: ${nameOf(primary)} is fenced, and takes no writes.`,
+        ...(yield* this.describe([primary])),
+      );
+    }
   }
 
   /** This comes first, because one of them may be promoted. It stops no write yet. */
@@ -174,7 +203,7 @@ export class Fence {
   *#raise(server: Server): Task<void> {
     const { channel } = this.#source;
     const values = valuesIn((yield* channel.call(server, [READ_FENCE]))[0]);
-    const line = liftingLine(server, values);
+    const line = liftingLine(this.#source, server, values);
     if (!this.#printed.has(line)) this.#job.output.note(line);
     this.#printed.add(line);
     this.#raised.set(nameOf(server), { server, line });

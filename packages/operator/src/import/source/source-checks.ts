@@ -62,15 +62,23 @@ export function* requireSource(
   }
 }
 
-/** The first replica makes a server keep a backlog, which counts for its `maxmemory`. Returns remarks. @throws ImportError */
-export function checkBacklogRoom(primary: SourcePrimary): string[] {
+/** The tool's connections count for `maxmemory`. In Redis and Valkey, so does a histogram for each command that it is the first to use. */
+const TOOL_BYTES = { slotmesh: 64_000, other: 1_000_000 };
+
+/** The first replica also makes a server keep a backlog. Returns remarks. @throws ImportError */
+export function checkSourceRoom(primary: SourcePrimary): string[] {
   const { info } = primary;
-  const [room, bytes] = [roomOf(info), Number(info.get('repl_backlog_size'))];
-  if (info.get('repl_backlog_active') !== '0' || !(room < bytes)) return [];
-  const problem = `${nameOf(primary)} has room for ${megabytes(room)}, and an import makes it keep a backlog of ${megabytes(bytes)}`;
+  const backlogBytes =
+    info.get('repl_backlog_active') === '0' ? Number(info.get('repl_backlog_size')) : 0;
+  const bytes = backlogBytes + TOOL_BYTES[info.has('slotmesh_version') ? 'slotmesh' : 'other'];
+  const room = roomOf(info);
+  if (!(room < bytes)) return [];
+  const problem = `${nameOf(primary)} has room for ${megabytes(room)}, and an import needs ${megabytes(bytes)} there`;
   if (Number(info.get('evicted_keys')) > 0)
     return [`Warning: ${problem}. It will evict more keys.`];
-  refuse(`${problem}. Raise its maxmemory, or lower its repl-backlog-size`);
+  refuse(
+    `${problem}. Raise its maxmemory${backlogBytes > 0 ? ', or lower its repl-backlog-size' : ''}`,
+  );
 }
 
 const FOR_CUT_OVER = [

@@ -21,7 +21,7 @@ import { refuseStranger } from './source-link.ts';
 export interface SourcePrimary extends Server {
   readonly slots: SlotSet;
   readonly info: Info;
-  /** As they announce themselves: see `proveReplica`. */
+  /** As they announce themselves: see `proveReplica`. A former primary counts as one. */
   readonly replicas: readonly Server[];
   readonly hasOpenSlots: boolean;
 }
@@ -42,6 +42,8 @@ export class Source {
   readonly #sentinel: NonNullable<ImportCommand['sentinel']>;
   /** The processes and histories that a standalone source has had in this run. */
   readonly #known = new Set<string | undefined>();
+  /** Its primaries in this run, by address. One that was replaced takes writes until it learns of that. */
+  readonly #primaries = new Map<string, Server>();
   #isCluster = false;
   #hasSentinelLogin = false;
 
@@ -86,6 +88,7 @@ export class Source {
     const follows =
       info.get('role') === 'slave' &&
       info.get('master_replid') === primary.info.get('master_replid');
+    if (replica.runId !== undefined) return replica;
     if (replica.node !== undefined || follows) return { ...replica, runId: info.get('run_id') };
     this.channel.drop(replica);
     throw new Disruption(`the server at that address has no copy of ${nameOf(primary)}`);
@@ -144,10 +147,15 @@ export class Source {
     const ids = [info.get('run_id'), ...historiesOf(info)];
     if (this.#known.size > 0 && !ids.some((id) => this.#known.has(id))) refuseStranger(name);
     for (const id of ids) this.#known.add(id);
-    const replicas = [...info].flatMap(([name, line]) => {
+    const replicas: Server[] = [...info].flatMap(([name, line]) => {
       const [, host, own] = /^ip=(.+?),port=([1-9]\d*),/.exec(line) ?? [];
       return /^slave\d+$/.test(name) && host ? [{ address: { host, port: Number(own) } }] : [];
     });
+    const named = [name, ...replicas.map(nameOf)];
+    for (const [former, server] of this.#primaries) {
+      if (!named.includes(former) && server.runId !== ids[0]) replicas.push(server);
+    }
+    this.#primaries.set(name, { address, runId: ids[0] });
     return { address, runId: ids[0], slots: SlotSet.ALL, info, replicas, hasOpenSlots: false };
   }
 

@@ -7,8 +7,8 @@ import { isSame, type KeyName, type Side } from '../key-states.ts';
 import type { Task } from '../tasks.ts';
 import { askCluster, type PartReader, type Reading } from './part-reader.ts';
 
-/** `changing`: writes kept coming between the commands for a piece. */
-export type Verdict = 'equal' | 'different' | 'changing';
+/** `incomplete`: the source had no room for an element, or writes kept coming between the commands for a piece. */
+export type Verdict = 'equal' | 'different' | 'incomplete';
 
 /** The command for the number of elements, and those that list and look up unordered ones. */
 const TYPES: ReadonlyMap<string, readonly [length: string, scan?: string, lookUp?: string]> =
@@ -51,7 +51,7 @@ export class LargeValue {
     this.#value = value;
   }
 
-  /** If the cluster has each element of the source, and as many, it has no other. @throws Forbidden */
+  /** If the source has each element of the cluster, and as many, it has no other. @throws Forbidden */
   *compare(what: 'length' | 'elements'): Task<Verdict> {
     const { key, type, bytes } = this.#value;
     const [lengthCommand, scan, lookUp] = TYPES.get(type)!;
@@ -90,36 +90,54 @@ export class LargeValue {
 
   *#scan(scan: string, lookUp: string, elementBytes: number): Task<void> {
     const { database, key, type } = this.#value;
-    const itemsOf = (page: Reply) => listOf(listOf(page)[1]) as Uint8Array[];
-    const namesOf = (page: Reply) => itemsOf(page).filter((_, i) => type === 'set' || i % 2 === 0);
-    const isEqual = (page: Reply, found: Reply): boolean => {
-      const [items, values] = [itemsOf(page), listOf(found)];
-      return namesOf(page).every((_, i) => {
-        if (type === 'set') return values[i] === 1;
-        return (type === 'zset' ? isSameScore : isSameReply)(items[2 * i + 1], values[i]);
-      });
-    };
-    const atCluster = (page: Reply) =>
-      itemsOf(page).length > 0 ? [lookUp, key, ...namesOf(page)] : ['EXISTS', key];
     const [keyspace] =
       type === 'hash' ? (yield* this.#reader.ask(0, [['INFO', 'keyspace']])).replies : [];
     const mayExpire = /(subexpiry|volatile_items)=[1-9]/.test(
       infoOf(keyspace).get(`db${database}`) ?? '',
     );
+    const inPairs =
+      (isEqual: Equality): Equality =>
+      (wanted, found) =>
+        listOf(found).every((one, i) => isEqual(listOf(wanted)[i], one));
+    // The source hides an expired field before it deletes it.
+    const isSameElement: Equality = (wanted, found) =>
+      (mayExpire && wanted === null) ||
+      (type === 'zset' ? isSameScore : isSameReply)(wanted, found);
+    const isSameTime: Equality = (wanted, found) =>
+      wanted === found || (wanted === NO_FIELD && Number(found) > 0);
+    const width = type === 'set' ? 1 : 2;
     let cursor = '0';
     do {
-      const command = [scan, key, cursor, 'COUNT', `${this.#countOf(elementBytes)}`];
-      const page = yield* this.#piece(command, isEqual, atCluster);
-      const names = mayExpire ? namesOf(page) : [];
-      if (names.length > 0) {
-        yield* this.#piece(
-          ['HPEXPIRETIME', key, 'FIELDS', `${names.length}`, ...names],
-          (wanted, found) =>
-            listOf(wanted).every((time, i) => time === NO_FIELD || time === listOf(found)[i]),
-        );
+      const [next, page] = listOf(
+        yield* this.#ofCluster([scan, key, cursor, 'COUNT', `${this.#countOf(elementBytes)}`]),
+      );
+      const items = listOf(page);
+      const elements = Array.from({ length: items.length / width }, (_, i) =>
+        items.slice(i * width, (i + 1) * width),
+      );
+      for (const batch of this.#reader.pace.batches(elements, sizeOf)) {
+        if (!this.#fits(batch)) continue;
+        const names = batch.map(([name]) => name as Uint8Array);
+        yield* this.#piece([lookUp, key, ...names], inPairs(isSameElement));
+        if (mayExpire)
+          yield* this.#piece(
+            ['HPEXPIRETIME', key, 'FIELDS', `${names.length}`, ...names],
+            inPairs(isSameTime),
+          );
       }
-      cursor = textOf(listOf(page)[0]) || '0';
+      cursor = textOf(next) || '0';
     } while (cursor !== '0' && !this.#differs);
+  }
+
+  /** Elements may have any size, so the cluster's copy shows first what the source would have to send. */
+  *#ofCluster(command: Command): Task<Reply> {
+    return (yield* askCluster(this.#cluster, this.#value, [command]))[0];
+  }
+
+  #fits(reply: Reply): boolean {
+    const fits = this.#reader.pace.hasRoomFor(sizeOf(reply));
+    if (!fits && !this.#differs) this.#verdict = 'incomplete';
+    return fits;
   }
 
   /** It compares what {@link ValueDigest} does. */
@@ -138,10 +156,13 @@ export class LargeValue {
       'COUNT',
       `${count}`,
     ]);
-    yield* this.#piece(
-      ['XINFO', 'STREAM', key],
-      equalIn((reply) => pick(reply, 'last-generated-id')),
-    );
+    const facts = ['XINFO', 'STREAM', key];
+    if (this.#fits(yield* this.#ofCluster(facts))) {
+      yield* this.#piece(
+        facts,
+        equalIn((reply) => pick(reply, 'last-generated-id')),
+      );
+    }
     for (const [name, pending] of groupsOf(
       yield* this.#piece(['XINFO', 'GROUPS', key], equalIn(groupsOf)),
     )) {
@@ -154,7 +175,6 @@ export class LargeValue {
     }
   }
 
-  /** Large elements may stand together, so the cluster's copy shows first how many fit into a piece. */
   *#ranges(
     length: number,
     elementBytes: number,
@@ -163,31 +183,25 @@ export class LargeValue {
   ): Task<void> {
     let last: Reply = null;
     for (let at = 0; at < length && !this.#differs; ) {
-      const [next]: Reply[] = yield* askCluster(this.#cluster, this.#value, [
-        range(this.#countOf(elementBytes), at, last),
-      ]);
-      const [fitting] = this.#reader.pace.batches(listOf(next), sizeOf);
-      const items = listOf(yield* this.#piece(range(fitting?.length ?? 1, at, last), isEqual));
-      if (items.length === 0) return;
+      const next: Reply = yield* this.#ofCluster(range(this.#countOf(elementBytes), at, last));
+      const [items]: Iterable<Reply[]> = this.#reader.pace.batches(listOf(next), sizeOf);
+      if (items === undefined) return;
+      if (this.#fits(items)) yield* this.#piece(range(items.length, at, last), isEqual);
       at += items.length;
       last = items[items.length - 1];
     }
   }
 
   /** Returns the source's reply. */
-  *#piece(
-    command: Command,
-    isEqual: Equality = isSameReply,
-    atCluster: (wanted: Reply) => Command = () => command,
-  ): Task<Reply> {
+  *#piece(command: Command, isEqual: Equality = isSameReply): Task<Reply> {
     const [cluster, value] = [this.#cluster, this.#value];
     const judge = function* ({ replies: [wanted], isAtomic }: Reading): Task<[Reply, Verdict]> {
-      const [found] = yield* askCluster(cluster, value, [atCluster(wanted)]);
-      return [wanted, isEqual(wanted, found) ? 'equal' : isAtomic ? 'different' : 'changing'];
+      const [found] = yield* askCluster(cluster, value, [command]);
+      return [wanted, isEqual(wanted, found) ? 'equal' : isAtomic ? 'different' : 'incomplete'];
     };
     for (let attempts = 1; !this.#differs; attempts++) {
       const [wanted, verdict] = yield* this.#reader.inStep(value.database, [command], judge);
-      if (verdict === 'changing' && attempts < ATTEMPTS_MAX) continue;
+      if (verdict === 'incomplete' && attempts < ATTEMPTS_MAX) continue;
       if (verdict !== 'equal') this.#verdict = verdict;
       return wanted;
     }

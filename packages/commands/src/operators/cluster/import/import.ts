@@ -7,6 +7,7 @@ import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import {
   formatImportRecord,
+  hasReached,
   IMPORT_EXTENSION,
   type ImportPosition,
   type ImportRecord,
@@ -204,13 +205,12 @@ function finish(call: Call): void {
   }
   const record = recordOf(call);
   const offsets = latin1Of(args, 4).split(',').map(Number);
-  const lacksRepairs = (record.repairs ?? 0) < (offsets[record.parts.length] ?? 0);
-  const parts = record.parts.map(({ slots, position }, i) => {
-    if (position === null || lacksRepairs || !(position.offset >= offsets[i])) {
-      throw failure('this shard has lost a part of the data that were verified');
-    }
-    return { slots, position: { ...position, offset: offsets[i] } };
-  });
+  if (!hasReached(record, offsets))
+    throw failure('this shard has lost a part of the data that were verified');
+  const parts = record.parts.map(({ slots, position }, i) => ({
+    slots,
+    position: { ...position!, offset: offsets[i] },
+  }));
   importState.closeTransfers();
   store(context, { ...record, state: 'done', parts });
   context.server.filePositions?.awaitSync(context.session);
