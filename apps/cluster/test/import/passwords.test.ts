@@ -70,7 +70,7 @@ it('hides a password without its flag, and one that a server quotes', async () =
 
 it.each([
   ['', /SLOTMESH_FROM_AUTH or with --from-pass-file\n$/],
-  [':right%0A@', /ends with a line end.*\(--from-user\)\n$/],
+  [':right%0A@', /ends with a line end.*\(--from-user\).*SLOTMESH_SENTINEL_AUTH\n$/],
 ])('advises the flags of the source (%#)', async (login, advice) => {
   expect((await tool(importing(target, `redis://${login}${source.address}`))).output).toMatch(
     advice,
