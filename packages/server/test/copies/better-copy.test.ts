@@ -379,6 +379,16 @@ it('a replica that moves to another shard saves nothing', () => {
   expect(shard.lost(3)).toEqual([]);
 });
 
+it('a replica that waits for another shard saves its copy if its former primary ends meanwhile', () => {
+  const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
+  shard.ask(1, 'CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 5');
+  expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');
+  shard.advance(500);
+  shard.kill(0);
+  shard.until(() => shard.ask(3, 'DBSIZE') === 0);
+  expect(shard.setAside(3)).toHaveLength(1);
+});
+
 describe('an operator may choose the worse copy', () => {
   it('by the restore of an RDB file in a shard that was stopped', () => {
     const shard = new Shard(MODES.RDB);

@@ -1,7 +1,8 @@
 // A replica that moves to another shard gives up no write, if the process that wrote its history still runs: that one serves the
 // writes, or saves them. An open link does not prove it, because the primary may just have lost its power. So the replica asks.
 //
-// The question is `?` and the id of the history. The answer is that id.
+// The question is `?` and the id of the history. The answer is that id. It expires, because the replica may wait long for its new primary,
+// and have the last copy by then. With `!` in front it is final: the writes have moved to other shards, or are saved.
 
 import { isOfShard } from '@slotmesh/replication/internal';
 import { latin1 } from '@slotmesh/resp';
@@ -23,7 +24,8 @@ export class ShardExit {
   readonly #time: HostTime;
   /** The shard whose stream this node had last. */
   #shardId = '';
-  #asked = { member: '', untilMs: 0 };
+  /** Null unless this replica keeps asking. */
+  #asked: { readonly member: string; untilMs: number } | null = null;
 
   constructor(cluster: ClusterNode, replication: NodeReplication, time: HostTime) {
     this.#cluster = cluster;
@@ -49,16 +51,19 @@ export class ShardExit {
     );
     // Redis and Valkey would not answer, so their link has to do.
     rescue.isLeavingShard = isOurs ? null : isLinkUp;
+    this.#asked = null;
+    if (!isOurs) return;
     this.#asked = { member: topology.idOf(former), untilMs: this.#time.monotonicMs() + ANSWER_MS };
     // A primary that has migrated its last slot may be removed a moment later.
-    if (isOurs) this.#send(this.#asked.member, `?${historyId}`);
+    this.#send(this.#asked.member, `?${historyId}`);
   }
 
   tick(): void {
     const { topology } = this.#cluster;
     const { isLinkUp, historyId, rescue } = this.#replication;
     if (isLinkUp) this.#shardId = topology.shardIdOf(topology.self);
-    if (rescue.isLeavingShard !== null) return;
+    if (rescue.isLeavingShard === false) this.#asked = null;
+    if (this.#asked === null) return;
     if (this.#time.monotonicMs() > this.#asked.untilMs) rescue.isLeavingShard = false;
     else this.#send(this.#asked.member, `?${historyId}`);
   }
@@ -66,8 +71,21 @@ export class ShardExit {
   receive(member: string, payload: Uint8Array): void {
     const { historyId, rescue } = this.#replication;
     const text = latin1(payload);
-    if (text === `?${this.ownHistoryId}`) this.#send(member, this.ownHistoryId);
-    else if (text === historyId) rescue.isLeavingShard ??= true;
+    if (text === `?${this.ownHistoryId}`) {
+      this.#send(member, `${this.#holdsWrites() ? '' : '!'}${this.ownHistoryId}`);
+    }
+    if (this.#asked === null || text.replace(/^!/, '') !== historyId) return;
+    rescue.isLeavingShard ??= true;
+    if (text === historyId) this.#asked.untilMs = this.#time.monotonicMs() + ANSWER_MS;
+    else this.#asked = null;
+  }
+
+  /** Whether the end of this process could lose writes of its own history. */
+  #holdsWrites(): boolean {
+    const { topology } = this.#cluster;
+    const { role, historyId, rescue } = this.#replication;
+    if (role === 'primary') return topology.slotsOf(topology.self).count > 0;
+    return historyId === this.ownHistoryId && !rescue.isLeavingShard;
   }
 
   #send(member: string, text: string): void {
