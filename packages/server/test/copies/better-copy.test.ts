@@ -384,9 +384,10 @@ it('a replica that waits for another shard saves its copy if its former primary 
   shard.ask(1, 'CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 5');
   expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');
   shard.advance(500);
+  expect(shard.ask(3, 'DBSIZE')).toBeGreaterThan(0);
   shard.kill(0);
   shard.until(() => shard.ask(3, 'DBSIZE') === 0);
-  expect(shard.setAside(3)).toHaveLength(1);
+  expect(shard.lost(3)).toEqual([expect.stringContaining('20-writes')]);
 });
 
 describe('an operator may choose the worse copy', () => {
