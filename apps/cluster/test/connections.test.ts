@@ -66,8 +66,11 @@ it('says why there is no reply, and connects again', async () => {
 });
 
 it('gives up after the time of the call', async () => {
-  const server = await listen(() => undefined);
-  const replies = await connect().run(calls(server, ['A'], 10));
+  const server = await listen((text, socket) => text.includes('PING') && socket.write('+PONG\r\n'));
+  const connections = connect();
+  // The time would also limit the opening of the connection.
+  await connections.run(calls(server, ['PING']));
+  const replies = await connections.run(calls(server, ['A'], 10));
   expect(replies).toEqual([new NoReply('no reply in time')]);
 });
 
