@@ -1,4 +1,4 @@
-// Compares a large value in pieces, so that the source never stands still for it. Each piece is read on both sides at one place in the stream.
+// Compares a large value in chunks, so that reading it does not block the source. Both sides are read at the same replication offset.
 
 import type { Reply } from '@slotmesh/resp';
 import { fieldsOf, infoOf, listOf, textOf } from '@slotmesh/resp/internal';

@@ -1,4 +1,4 @@
-// Reads one primary of the source at its pace, and holds the cluster at the place in the stream where the source has answered.
+// Reads one primary of the source at a limited rate, and holds the cluster at the replication offset of the reply.
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type Reply, ReplyError } from '@slotmesh/resp';
