@@ -71,15 +71,21 @@ export class LostSlots {
 
   /** Whether this primary joins another shard, and has only keys that migrations have copied or that are saved already. */
   hasHandedAllTo(primary: NodeIndex): boolean {
-    const { exports, processor, keyspace, replication, cluster } = this.#parts.server;
+    const { replication, cluster } = this.#parts.server;
     if (cluster === null || isOfShard(replication.historyId, cluster.topology.shardIdOf(primary)))
       return false;
+    return !this.hasOwnKeys();
+  }
+
+  /** Whether this primary has a key that no migration has copied, and that is not saved. */
+  hasOwnKeys(): boolean {
+    const { exports, processor, keyspace } = this.#parts.server;
     exports.slotsLost();
     const { slots, held } = processor.moves.leavingSlots;
     let count = sumOver(keyspace, ({ size }) => size);
     for (const slot of exports.handedOver.union(slots).difference(held))
       count -= this.#countIn(slot);
-    return count === 0;
+    return count > 0;
   }
 
   #saveAndRelease(lost: SlotSet): void {

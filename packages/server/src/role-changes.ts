@@ -58,6 +58,10 @@ export class RoleChanges {
     this.#lostSlots.deleteKeys(leaving);
   }
 
+  hasOwnKeys(): boolean {
+    return this.#lostSlots.hasOwnKeys();
+  }
+
   /** Another process has taken this node's id. */
   displaced(isCopy: boolean): void {
     this.#lostSlots.saveDisplaced(isCopy);

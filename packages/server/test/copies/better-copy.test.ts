@@ -379,16 +379,23 @@ it('a replica that moves to another shard saves nothing', () => {
   expect(shard.lost(3)).toEqual([]);
 });
 
-it('a replica that waits for another shard saves its copy if its former primary ends meanwhile', () => {
-  const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
-  shard.ask(1, 'CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 5');
-  expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');
-  shard.advance(500);
-  expect(shard.ask(3, 'DBSIZE')).toBeGreaterThan(0);
-  shard.kill(0);
-  shard.until(() => shard.ask(3, 'DBSIZE') === 0);
-  expect(shard.lost(3)).toEqual([expect.stringContaining('20-writes')]);
-});
+it.each([
+  ['serves its keys', 'PING'],
+  ['has keys, but no slots', 'CLUSTER DELSLOTSRANGE 0 5460'],
+])(
+  'a replica that waits for another shard saves its copy if its former primary %s, and ends',
+  (_, command) => {
+    const shard = new Shard({ ...MODES.always, primaries: 3, replicas: 1 });
+    expect(shard.ask(0, command)).toMatch(/^(PONG|OK)$/);
+    shard.ask(1, 'CONFIG SET repl-diskless-sync yes repl-diskless-sync-delay 5');
+    expect(shard.ask(3, `CLUSTER REPLICATE ${shard.ask(1, 'CLUSTER MYID')}`)).toBe('OK');
+    shard.advance(500);
+    expect(shard.ask(3, 'DBSIZE')).toBeGreaterThan(0);
+    shard.kill(0);
+    shard.until(() => shard.ask(3, 'DBSIZE') === 0);
+    expect(shard.lost(3)).toEqual([expect.stringContaining('20-writes')]);
+  },
+);
 
 describe('an operator may choose the worse copy', () => {
   it('by the restore of an RDB file in a shard that was stopped', () => {

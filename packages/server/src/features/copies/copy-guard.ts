@@ -47,6 +47,7 @@ export interface CopyGuardParts {
     readonly lostWrites: { dropped(cause: string): void };
   };
   readonly cluster: ClusterNode;
+  readonly roles: { hasOwnKeys(): boolean };
   readonly file: TableFile;
   readonly host: Host;
 }
@@ -79,7 +80,9 @@ export class CopyGuard implements ClusterFeature {
 
   constructor(parts: CopyGuardParts) {
     this.#parts = parts;
-    this.#exit = new ShardExit(parts.cluster, parts.server.replication, parts.host.time);
+    this.#exit = new ShardExit(parts.cluster, parts.server.replication, parts.host.time, () =>
+      parts.roles.hasOwnKeys(),
+    );
     this.#positions = new ShardPositions(parts.cluster, parts.server.replication, parts.host.time);
   }
 

@@ -22,15 +22,22 @@ export class ShardExit {
   readonly #cluster: ClusterNode;
   readonly #replication: NodeReplication;
   readonly #time: HostTime;
+  readonly #hasOwnKeys: () => boolean;
   /** The shard whose stream this node had last. */
   #shardId = '';
   /** Null unless this replica keeps asking. */
   #asked: { readonly member: string; untilMs: number } | null = null;
 
-  constructor(cluster: ClusterNode, replication: NodeReplication, time: HostTime) {
+  constructor(
+    cluster: ClusterNode,
+    replication: NodeReplication,
+    time: HostTime,
+    hasOwnKeys: () => boolean,
+  ) {
     this.#cluster = cluster;
     this.#replication = replication;
     this.#time = time;
+    this.#hasOwnKeys = hasOwnKeys;
   }
 
   /** To be called before replication follows `primary`. */
@@ -84,7 +91,7 @@ export class ShardExit {
   #holdsWrites(): boolean {
     const { topology } = this.#cluster;
     const { role, historyId, rescue } = this.#replication;
-    if (role === 'primary') return topology.slotsOf(topology.self).count > 0;
+    if (role === 'primary') return topology.slotsOf(topology.self).count > 0 || this.#hasOwnKeys();
     return historyId === this.ownHistoryId && !rescue.isLeavingShard;
   }
 
