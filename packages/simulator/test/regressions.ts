@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 810_538,
+    settings: { import: true },
+    what: 'I7: after failovers of a fenced source, an import advised an --abort that it then refused',
+  },
+  {
     seed: 1198,
     settings: { import: true },
     what: 'I7: the survey of an import stayed connected to a server that had borrowed an address',

@@ -107,7 +107,8 @@ export class ImportOperator {
       demand('I7', ending === 'DATA_DIFFER' && !mayDiffer && last);
       demand('I7', isCalm && ++failures > CALM_FAILURES_MAX && `the tool keeps failing: ${last}`);
       if (isStale) yield* this.#emptyCluster();
-      else if (ending === 'DATA_DIFFER' || /--abort/.test(last)) yield* this.#start('abort');
+      else if (ending === 'DATA_DIFFER' || /--abort/.test(last))
+        yield* this.#start('abort', fencedIn(last));
     }
   }
 
@@ -120,11 +121,11 @@ export class ImportOperator {
     scene.decidedId = null;
   }
 
-  *#start(purpose: Purpose): Story<ToolRun> {
+  *#start(purpose: Purpose, from?: Place): Story<ToolRun> {
     const [scene, dice] = [this.#scene, this.#dice];
     const { world, source, target, beyondFence } = scene;
     const order: Order = {
-      from: this.#file ?? this.#sourceAddress(),
+      from: this.#file ?? from ?? this.#sourceAddress(),
       cluster: (dice.shuffle(target.nodes).find(isAnswering) ?? target.nodes[0]).place,
       cutsOver: purpose === 'cut over' && this.#file === null,
       writesStopped: purpose === 'cut over' && !this.#file && scene.has('no-config'),
@@ -200,6 +201,12 @@ export class ImportOperator {
     });
     this.#scene.decidedId = null;
   }
+}
+
+/** The source that the tool's advice names. */
+function fencedIn(advice: string): Place | undefined {
+  const [, host, port] = /may have fenced ([\d.]+):(\d+)/.exec(advice) ?? [];
+  return host ? { host, port: Number(port) } : undefined;
 }
 
 function* until(ask: () => Verdict): Story {

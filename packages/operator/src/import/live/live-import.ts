@@ -46,13 +46,13 @@ export function* planLiveImport(
   const tightRooms = primaries.flatMap(checkSourceRoom);
   yield* requireSource(source, primaries, shards, command);
   const libraries = yield* source.libraries(primaries);
+  const ownsFence = hasFenced(shards, source, primaries);
   const running = runningImport(shards);
   const resumed = running !== null && hasLayout(primaries, running.parts) ? running : null;
   for (const [i, primary] of resumed === null ? [] : primaries.entries()) {
     const positions = shards.map(({ record }) => record?.parts[i].position ?? null);
     requireHistory(nameOf(primary), primary.info, positions);
   }
-  const ownsFence = hasFenced(shards, source, primaries);
   const [values] = yield* source.channel.exchange(primaries[0], [READ_FENCE]);
   const keepsFence = showsFence(values) && !ownsFence;
   const rules = { fence: writesStopped ? null : fence, keepsFence, stopMsMax };
@@ -122,7 +122,7 @@ export function hasFenced(
   )
     return true;
   refuse(
-    `an interrupted cut-over may have fenced ${record.source}. Give --abort with that source first`,
+    `an interrupted cut-over may have fenced ${record.source}. Give --abort with that source first, or without --from if it is gone`,
   );
 }
 
