@@ -114,6 +114,21 @@ describeWithNewerServers(
       expect(log.match(/(?<=DUMP,)\w+\d/g)!.sort()).toEqual(copied);
     });
 
+    it.each([
+      ['no expiry time', `redis.call('HPERSIST', 'hash1', 'FIELDS', 1, 7)`],
+      [
+        'another name',
+        `redis.call('HDEL', 'hash1', 7) redis.call('HSETEX', 'hash1', 'EX', 9999, 'FIELDS', 1, 'new', 1)`,
+      ],
+    ])('sends a large hash again whose expiring field has got %s', async (_, change) => {
+      const { source, target } = await pair(kind);
+      await source.call('EVAL', LARGE, 0, 1);
+      await source.call('HPEXPIREAT', 'hash1', FAR_MS, 'FIELDS', 1, 7);
+      await copy(target, source);
+      await source.call('EVAL', `redis.set_repl(redis.REPL_NONE) ${change}`, 0);
+      expect(await succeed(...cutOver(target, source))).toContain('Copied again: "hash1"');
+    });
+
     it('is not confused with the server at an announced address', async () => {
       const { fleet, source, target } = await pair(kind);
       const [other] = await fleet.start([kind], STANDALONE);

@@ -89,12 +89,8 @@ export class LargeValue {
   }
 
   *#scan(scan: string, lookUp: string, elementBytes: number): Task<void> {
-    const { database, key, type } = this.#value;
-    const [keyspace] =
-      type === 'hash' ? (yield* this.#reader.ask(0, [['INFO', 'keyspace']])).replies : [];
-    const mayExpire = /(subexpiry|volatile_items)=[1-9]/.test(
-      infoOf(keyspace).get(`db${database}`) ?? '',
-    );
+    const { key, type } = this.#value;
+    const mayExpire = type === 'hash' && (yield* this.#hasExpiringFields());
     const inPairs =
       (isEqual: Equality): Equality =>
       (wanted, found) =>
@@ -103,8 +99,12 @@ export class LargeValue {
     const isSameElement: Equality = (wanted, found) =>
       (mayExpire && wanted === null) ||
       (type === 'zset' ? isSameScore : isSameReply)(wanted, found);
-    const isSameTime: Equality = (wanted, found) =>
-      wanted === found || (wanted === NO_FIELD && Number(found) > 0);
+    let hiddenUntilMs = 0;
+    const isSameTime: Equality = (wanted, found) => {
+      if (wanted !== NO_FIELD || !(Number(found) > 0)) return wanted === found;
+      hiddenUntilMs = Math.max(hiddenUntilMs, Number(found));
+      return true;
+    };
     const width = type === 'set' ? 1 : 2;
     let cursor = '0';
     do {
@@ -127,6 +127,23 @@ export class LargeValue {
       }
       cursor = textOf(next) || '0';
     } while (cursor !== '0' && !this.#differs);
+    if (hiddenUntilMs === 0) return;
+    const [server] = (yield* this.#reader.ask(0, [['INFO', 'server']])).replies;
+    if (hiddenUntilMs > Number(infoOf(server).get('server_time_usec')) / 1000)
+      this.#verdict = 'different';
+  }
+
+  /** Whether the source knows expiry times of fields, and either side has one in the key's database. */
+  *#hasExpiringFields(): Task<boolean> {
+    const command = ['INFO', 'keyspace'];
+    const countIn = (reply: Reply) =>
+      Number(
+        /(?:subexpiry|volatile_items)=(\d+)/.exec(
+          infoOf(reply).get(`db${this.#value.database}`) ?? '',
+        )?.[1],
+      );
+    const atSource = countIn((yield* this.#reader.ask(0, [command])).replies[0]);
+    return atSource > 0 || (atSource === 0 && countIn(yield* this.#ofCluster(command)) > 0);
   }
 
   /** Elements may have any size, so the cluster's copy shows first what the source would have to send. */
