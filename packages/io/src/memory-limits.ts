@@ -55,12 +55,17 @@ export function isAddressSpaceLimited(): boolean {
   }
 }
 
-function limitsOfProcess(processCount: number): MemoryLimits {
+/** The memory of the container, or else of the machine. Infinite if the runtime does not tell. */
+export function containerBytes(): number {
   // Without a limit, Node.js reports 0, nothing, or a huge number.
   const memoryBytes = (): number => Math.min(process.constrainedMemory() || totalmem(), totalmem());
+  return unlessForbidden(memoryBytes, Number.POSITIVE_INFINITY);
+}
+
+function limitsOfProcess(processCount: number): MemoryLimits {
   return {
     heapBytes: getHeapStatistics().heap_size_limit,
-    containerBytes: unlessForbidden(memoryBytes, Number.POSITIVE_INFINITY) / processCount,
+    containerBytes: containerBytes() / processCount,
     options: [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' '),
   };
 }

@@ -13,6 +13,7 @@ import { busPortOf } from './cluster/cluster-options.ts';
 import { commandPorts } from './command-ports.ts';
 import { AclFile } from './config/acl-file.ts';
 import type { Config } from './config/config.ts';
+import { printConfig } from './config/print.ts';
 import type { DirectiveName } from './config/table/names.ts';
 import { checkJoinSettings } from './features/automation/settings.ts';
 import { checkSyncSettings } from './features/definitions/settings.ts';
@@ -92,6 +93,12 @@ export class Server implements ServerParts {
   /** Set during the first save of nodes.conf: the stops that wait for it. */
   #earlyStops: (() => void)[] | null = null;
   #secondAtMs = 0;
+
+  /** The text of `--print-config`. Throws a {@link StartError} for settings that contradict each other. @internal */
+  static describeConfig(config: Config): string {
+    checkClusterSettings(config);
+    return printConfig(config);
+  }
 
   constructor(given: ServerOptions) {
     const options = readOptions(SERVER_RULES, given);
@@ -328,9 +335,7 @@ export class Server implements ServerParts {
       if (!isCluster) this.#aclFile?.loadAtStart();
       this.security.start();
       checkSyncSettings(this.config, this.security);
-      checkJoinSettings(this.config);
-      checkSingleShardSettings(this.config);
-      checkSentinelSettings(this.config);
+      checkClusterSettings(this.config);
       if (isCluster) this.#startCluster();
       this.#listen();
       loading?.();
@@ -509,4 +514,10 @@ export class Server implements ServerParts {
       else this.#cluster.close(gently && hasStarted, over);
     });
   }
+}
+
+function checkClusterSettings(config: Config): void {
+  checkJoinSettings(config);
+  checkSingleShardSettings(config);
+  checkSentinelSettings(config);
 }

@@ -19,7 +19,8 @@ export type CommandLine =
     };
 
 /** Short names of the directives of a cluster that runs itself. */
-const JOIN_FLAG = /^(join|shards|replicas|durable|single-shard)(?:[= ]|$)/;
+const JOIN_FLAG =
+  /^(join|shards|replicas|durable|single-shard|preset|memory-limit|password-file|password-env)(?:[= ]|$)/;
 /** What these flags mean without a value. */
 const IMPLIED_VALUES: ReadonlyMap<string, string> = new Map([
   ['--save', '""'],
@@ -59,7 +60,11 @@ function optionLines(args: readonly string[]): string {
   let nameMayFollow = true;
   args.forEach((arg, i) => {
     if (nameMayFollow && arg.startsWith('--')) {
-      const line = arg.slice(2).replace(JOIN_FLAG, 'slotmesh-$1 ').trimEnd();
+      const line = arg
+        .slice(2)
+        .replace(/^pass(?=-file|-env)/, 'password')
+        .replace(JOIN_FLAG, 'slotmesh-$1 ')
+        .trimEnd();
       const isBareName = splitArguments(`--${line}`)?.length === 1;
       const isAlone = i === args.length - 1 || args[i + 1].startsWith('--');
       const implied = isAlone ? IMPLIED_VALUES.get(arg.toLowerCase()) : undefined;

@@ -2,8 +2,10 @@
 
 import { realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { containerBytes } from '@slotmesh/io/internal';
 import { DirectiveError, errorText, Config as ServerConfig } from '@slotmesh/server';
 import { importModule } from './import-module.ts';
+import { readPassword } from './password.ts';
 
 export type DirectiveName = Parameters<ServerConfig['text']>[0];
 
@@ -13,7 +15,13 @@ export type DirectiveName = Parameters<ServerConfig['text']>[0];
  */
 export class Config extends ServerConfig {
   constructor() {
-    super({ initial: process.cwd(), find: findDirectory, importModule });
+    super({
+      initial: process.cwd(),
+      find: findDirectory,
+      importModule,
+      readPassword,
+      memoryBytes: containerBytes,
+    });
   }
 }
 

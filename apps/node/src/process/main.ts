@@ -13,6 +13,7 @@ import {
   endsProcess,
   errorText,
   Guard,
+  Server,
   StartError,
   shutdownRequest,
 } from '@slotmesh/server';
@@ -36,6 +37,7 @@ Examples:
        echo 'port 7000' | slotmesh-node -
 `;
 
+const PRINT_CONFIG = '--print-config';
 const STANDARD_INPUT = 'standard input';
 /** An error shows this much of its line. A file that is no text has long ones. */
 const SHOWN_LENGTH_MAX = 1000;
@@ -51,7 +53,10 @@ export async function main(args: readonly string[]): Promise<void> {
   // A closed output pipe must not end the server.
   process.stdout.on('error', () => undefined);
   process.stderr.on('error', () => undefined);
-  const commandLine = parseCommandLine(args, process.cwd());
+  const commandLine = parseCommandLine(
+    args.filter((arg) => arg !== PRINT_CONFIG),
+    process.cwd(),
+  );
   switch (commandLine.kind) {
     case 'version':
       process.stdout.write(
@@ -70,7 +75,18 @@ export async function main(args: readonly string[]): Promise<void> {
       return;
     default:
       hideFromProcessList(args);
-      await start(commandLine);
+      if (args.includes(PRINT_CONFIG)) printConfig(commandLine);
+      else await start(commandLine);
+  }
+}
+
+function printConfig(commandLine: Start): void {
+  try {
+    process.stdout.write(Server.describeConfig(loadConfig(commandLine).config));
+  } catch (error) {
+    if (!(error instanceof StartError)) throw error;
+    process.stderr.write(`${error.message}\n`);
+    process.exitCode = 1;
   }
 }
 
@@ -153,6 +169,7 @@ function logStart(log: Logger, { configFile, options, readsStdin }: Start, confi
   } else {
     log.warning('Configuration loaded');
   }
+  for (const warning of config.warnings()) log.warning(`Warning: ${warning}.`);
   const ignored = config.ignored();
   if (ignored.length > 0) log.notice(`These directives have no effect: ${ignored.join(', ')}`);
 }

@@ -35,6 +35,7 @@ export interface ClusterShape {
   /** Its nodes sync every write. */
   readonly durable?: true;
   readonly singleShard?: true;
+  readonly preset?: string;
   /** Missing: 1. */
   readonly databases?: number;
 }
@@ -174,9 +175,10 @@ function parseShape(text: string): ClusterShape | null {
     durable,
     singleShard,
     databases,
+    preset,
   } = value ?? {};
   if (![primaries, replicas, port, databases ?? 1].every(Number.isInteger)) return null;
-  const extras = Object.entries({ tls, secret, durable, singleShard, databases }).filter(
+  const extras = Object.entries({ tls, secret, durable, singleShard, databases, preset }).filter(
     ([, one]) => one,
   );
   return { primaries, replicas, port, ...Object.fromEntries(extras) } as ClusterShape;

@@ -25,6 +25,7 @@ import {
   SINGLE_SHARD_REPLICAS,
   USAGE,
 } from './options.ts';
+import { presetArguments, shapeOfPreset } from './preset.ts';
 import { type Protection, protect } from './protection.ts';
 import type { ProxyOrder } from './proxy-process.ts';
 
@@ -144,7 +145,7 @@ class Launcher {
       ...protection.ofClient,
       replicas,
       // Without the option the mode stays as an operator has left it.
-      durable: this.#options.durable,
+      durable: this.#options.durable || this.#options.preset !== undefined,
       timeoutMs: FORM_TIMEOUT_MS,
       signal,
     });
@@ -153,7 +154,8 @@ class Launcher {
   /** The cluster to start: the one that is there, or a new one. Throws {@link UsageError} where options contradict it. */
   #shape(directory: DataDirectory): ClusterShape {
     const { primaries, replicas, port, reset, tls, secret, durable, databases } = this.#options;
-    const { singleShard } = this.#options;
+    const { singleShard, preset } = this.#options;
+    const ofPreset = preset === undefined ? {} : shapeOfPreset(preset, this.#options);
     let found = directory.read();
     if (reset && found !== null) {
       directory.reset();
@@ -169,6 +171,7 @@ class Launcher {
         ...(durable && { durable }),
         ...(singleShard && { singleShard }),
         ...(databases !== null && { databases }),
+        ...ofPreset,
       };
     }
     const where = `the cluster in ${this.#shown(directory.path)}`;
@@ -185,6 +188,11 @@ class Launcher {
     if (port !== null && port !== found.port) {
       throw new UsageError(
         `${where} begins at port ${found.port}, not ${port}: give --port ${found.port}, or --reset to start afresh`,
+      );
+    }
+    if (preset !== undefined && preset !== found.preset) {
+      throw new UsageError(
+        `${where} was made without --preset ${preset}: leave it out, or give --reset to start afresh`,
       );
     }
     const lacking = LASTING.find((name) => this.#options[name] && !found[name]);
@@ -364,19 +372,19 @@ function sentinelArguments(options: LauncherOptions, shape: ClusterShape, node: 
   ];
 }
 
-function nodeArguments(
-  { databases, durable, singleShard }: ClusterShape,
-  folder: string,
-  modules: readonly string[],
-): string[] {
+function nodeArguments(shape: ClusterShape, folder: string, modules: readonly string[]): string[] {
+  const { databases, durable, singleShard, preset } = shape;
   return [
     ...['--dir', folder],
     ...modules.flatMap((path) => ['--loadmodule', path]),
     ...(databases === undefined ? [] : ['--cluster-databases', String(databases)]),
     ...(singleShard ? ['--single-shard'] : []),
     // All nodes of a shard share this machine, so they lose their power together.
-    ...(durable ? ['--appendonly', 'yes', '--appendfsync', 'always'] : []),
-    ...['--cluster-enabled', 'yes', '--cluster-node-timeout', String(NODE_TIMEOUT_MS)],
+    ...(durable && !preset ? ['--appendonly', 'yes', '--appendfsync', 'always'] : []),
+    ...['--cluster-enabled', 'yes'],
+    ...(preset
+      ? presetArguments(preset, shape)
+      : ['--cluster-node-timeout', String(NODE_TIMEOUT_MS)]),
     // For the dashboard's heat map.
     ...['--cluster-slot-stats-enabled', 'yes'],
     // A local cluster has nobody to wait for before it sends the data to a new replica.

@@ -26,6 +26,7 @@ export interface LauncherOptions {
   readonly secret: boolean;
   readonly durable: boolean;
   readonly singleShard: boolean;
+  readonly preset?: string;
   /** Sentinel port of the first node, the others follow; missing = none. */
   readonly sentinelPort?: number;
   /** null = not given: as the cluster in the directory has it, or 1. */
@@ -53,6 +54,8 @@ const PORT_MAX = 65_535;
 const NODE_PORT_MAX = PORT_MAX - BUS_PORT_OFFSET;
 
 const WITH_VALUE = [
+  '--preset',
+  '--shards',
   '--primaries',
   '--replicas',
   '--port',
@@ -83,7 +86,8 @@ Ctrl-C stops them. The next start finds the same cluster again.
 Example:
   slotmesh cluster --primaries 5 --replicas 0 --dir ./five
 
-  --primaries N       nodes that own slots (${DEFAULT_PRIMARIES})
+  --preset NAME       store or cache: a recommended setup, with one shard of three nodes by default
+  --primaries N       nodes that own slots (${DEFAULT_PRIMARIES}); --shards N is the same
   --replicas N        replicas of each of them (${DEFAULT_REPLICAS}); ${NODES_MAX} nodes at most in all
   --port N            port of the first node; the others take the ports after it (${DEFAULT_PORT})
   --bind IP           the nodes and the proxy also listen there, without a password; 0.0.0.0 is every address
@@ -121,7 +125,7 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
       const value = rest[++i];
       if (value === undefined) throw new UsageError(`${arg} needs a value`);
       if (arg === '--loadmodule') modules.push(resolve(from, value));
-      else values.set(arg, value);
+      else values.set(arg === '--shards' ? '--primaries' : arg, value);
     } else {
       throw new UsageError(`unknown option ${arg}`);
     }
@@ -152,7 +156,9 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
     1,
     PORT_MAX - NODES_MAX,
   );
+  const preset = values.get('--preset');
   return {
+    ...(preset !== undefined && { preset }),
     ...(sentinelPort !== null && { sentinelPort }),
     tls: flags.has('--tls'),
     secret: flags.has('--secret'),

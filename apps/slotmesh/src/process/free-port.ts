@@ -5,7 +5,7 @@ import { nextFreePort } from '../ports.ts';
 
 /** `-` reads more options from standard input. With `--join`, other nodes rely on the port. */
 const MAY_CHOOSE_PORT = /^--(port|include|(slotmesh-)?join)([\s=]|$)|^-$/i;
-const STARTS_NOTHING = /^(-h|--help|--version)$/;
+const STARTS_NOTHING = /^(-h|--help|--version|--print-config)$/;
 
 /** The arguments of a server, with the next free port if its own is taken and the user has not chosen one. */
 export async function withFreePort(

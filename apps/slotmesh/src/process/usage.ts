@@ -7,7 +7,8 @@ Without a command it starts one server, on port 6379 or the next free one. It ta
 files and options of redis-server.
 
 With the same line on every machine, the servers form a cluster and heal it by themselves:
-  slotmesh --join db1,db2,db3 --shards 1 --replicas 2 --durable --requirepass SECRET
+  slotmesh --join db1,db2,db3 --pass-file FILE --preset store   loses no acknowledged write
+  slotmesh --join db1,db2,db3 --pass-file FILE --preset cache   evicts, and keeps no data on disk
 
 Commands that start something:
   cluster                a local cluster, with a proxy and a dashboard
@@ -54,9 +55,13 @@ Example:
 
   --directive value  any directive of redis.conf; it overrides the file
   --join HOST,...    founds or joins a cluster with these nodes; a name stands for all its addresses
+  --preset NAME      store or cache: the defaults of a recommended setup; with --join, one shard of three nodes
+  --memory-limit N   the memory that the preset divides, such as 2gb (that of the container or machine)
+  --pass-file FILE   reads the password from a file; --pass-env NAME reads it from a variable
+  --print-config     prints the resulting directives, and starts nothing
   --shards N         with --join: the shards of a new cluster
-  --replicas N       with --join: the replicas of each shard (default 0)
-  --durable          with --join: no failover loses an acknowledged write
+  --replicas N       with --join: the replicas of each shard (0, or 2 with a preset)
+  --durable          with --join: no failover loses an acknowledged write; a power failure needs --preset store
   --single-shard     the cluster stays one shard, and commands may cross slots; implies --shards 1
   -                  reads more directives from standard input
   -v, --version

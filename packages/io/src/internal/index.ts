@@ -5,7 +5,12 @@ export { inheritOwner } from '../file-owner.ts';
 export { unlessForbidden } from '../forbidden.ts';
 export { listenTcp, listenUnix } from '../listener.ts';
 export { HeldLock, lockWord } from '../lock/held-lock.ts';
-export { heapLimitBytes, isAddressSpaceLimited, queueWeight } from '../memory-limits.ts';
+export {
+  containerBytes,
+  heapLimitBytes,
+  isAddressSpaceLimited,
+  queueWeight,
+} from '../memory-limits.ts';
 export { NodeTime } from '../node-time.ts';
 export { printable } from '../printable.ts';
 export { type SocketAddress, socketAddress } from '../socket-address.ts';

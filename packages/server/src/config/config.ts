@@ -13,10 +13,12 @@ import {
   extensionOf,
   type ImportModule,
 } from './extensions.ts';
+import { type Defaults, presetDefaults } from './presets.ts';
 import { RenamedCommands } from './renamed-commands.ts';
 import { type Directive, DirectiveError, type FileContext } from './table/directive.ts';
 import { DIRECTIVES, findDirective } from './table/index.ts';
 import type { DirectiveName } from './table/names.ts';
+import { warningsOf } from './warnings.ts';
 
 /** Carries a change out. Gives why that is not possible, or null. After a failure it is called again with the old values. */
 export type Apply = () => string | null;
@@ -29,7 +31,16 @@ export interface Directories {
   find(path: string, current: string): string;
   /** Missing: `loadmodule` is refused. @internal */
   readonly importModule?: ImportModule;
+  /** Missing: {@link PASSWORD_SOURCES} are refused. Throws a {@link DirectiveError}. @internal */
+  readonly readPassword?: (from: 'file' | 'variable', name: string) => string;
+  /** The memory of the container, or else of the machine. @internal */
+  readonly memoryBytes?: () => number;
 }
+
+const PASSWORD_SOURCES = new Map<DirectiveName, 'file' | 'variable'>([
+  ['slotmesh-password-file', 'file'],
+  ['slotmesh-password-env', 'variable'],
+]);
 
 /** Where there are no real directories, every path names one. */
 const ANY_DIRECTORY: Directories = {
@@ -48,7 +59,13 @@ function unpacked(words: readonly string[]): readonly string[] {
 /** The configuration of one server: the value of each directive. */
 export class Config {
   readonly #values = new Map<string, string>();
-  readonly #given = new Set<string>();
+  /** The arguments of each line that has set a directive. */
+  readonly #given = new Map<string, (readonly string[])[]>();
+  #password = '';
+  /** The directive that has given the password, which then overrides `requirepass`. @internal */
+  passwordSource: string | null = null;
+  /** @internal */
+  presetDefaults: Defaults = {};
   readonly #appliers = new Map<string, Set<Apply>>();
   /** Set while {@link follow} finds out which directives this depends on. */
   #follower: Apply | null = null;
@@ -97,6 +114,27 @@ export class Config {
     return this.#given.has(name);
   }
 
+  /** @internal */
+  linesOf(name: DirectiveName): readonly (readonly string[])[] {
+    return this.#given.get(name) ?? [];
+  }
+
+  /** The value that a start gives a directive without a line. @internal */
+  defaultOf({ name, standard }: Directive): string {
+    return this.presetDefaults[name as DirectiveName] ?? standard;
+  }
+
+  /** What a preset may use; 0 if that is unknown. @internal */
+  get memoryLimitBytes(): number {
+    const bytes = this.number('slotmesh-memory-limit') || (this.#directories.memoryBytes?.() ?? 0);
+    return Number.isFinite(bytes) ? bytes : 0;
+  }
+
+  /** @internal */
+  warnings(): string[] {
+    return warningsOf(this);
+  }
+
   isOn(name: DirectiveName<'boolean'>): boolean {
     return this.text(name) === 'yes';
   }
@@ -141,11 +179,48 @@ export class Config {
     if (!directive.kind.takesMany && args.length !== 1) {
       throw new DirectiveError('wrong number of arguments');
     }
-    const first = !this.#given.has(directive.name);
-    this.#given.add(directive.name);
-    this.#values.set(directive.name, this.#parse(directive, args, { first }));
+    const lines = this.#given.get(directive.name) ?? [];
+    this.#values.set(directive.name, this.#parse(directive, args, { first: lines.length === 0 }));
+    lines.push(args);
+    this.#given.set(directive.name, lines);
+    if (this.isGiven('slotmesh-preset')) this.#applyPreset();
+    this.#applyPassword(directive.name as DirectiveName);
     if (changesExtensions(directive.name)) this.#commandsChanged();
     this.declaredUsers.directiveLoaded(directive.name);
+  }
+
+  /** Repeats the lines on top of each default that has changed, because a line may set only a part of a value. */
+  #applyPreset(): void {
+    const before = this.presetDefaults;
+    this.presetDefaults = presetDefaults(
+      (name) => (this.isGiven(name) ? this.text(name) : undefined),
+      this.memoryLimitBytes,
+    );
+    for (const directive of DIRECTIVES) {
+      const { name } = directive;
+      if (before[name] === this.presetDefaults[name]) continue;
+      this.#values.set(name, this.defaultOf(directive));
+      for (const [i, args] of this.linesOf(name).entries()) {
+        this.#values.set(name, this.#parse(directive, args, { first: i === 0 }));
+      }
+      this.declaredUsers.directiveLoaded(name);
+    }
+  }
+
+  #applyPassword(loaded: DirectiveName): void {
+    const from = PASSWORD_SOURCES.get(loaded);
+    if (from !== undefined) {
+      const { readPassword } = this.#directories;
+      if (readPassword === undefined) throw new DirectiveError(`${loaded} is not supported here`);
+      if ((this.passwordSource ?? loaded) !== loaded) {
+        throw new DirectiveError(`${this.passwordSource} gives the password already`);
+      }
+      this.#password = readPassword(from, this.text(loaded));
+      this.passwordSource = loaded;
+    }
+    if (this.passwordSource === null) return;
+    this.#values.set('requirepass', this.#password);
+    this.declaredUsers.directiveLoaded('requirepass');
   }
 
   /** Adds commands and data types, before a server is created. Throws a {@link DirectiveError}. */
@@ -166,7 +241,7 @@ export class Config {
 
   /** A configuration with the same extensions, and the defaults otherwise. @internal */
   blankCopy(): Config {
-    const copy = new Config();
+    const copy = new Config({ ...ANY_DIRECTORY, readPassword: () => this.#password });
     for (const name of BUNDLED_EXTENSIONS.keys()) copy.note(name, this.text(name));
     for (const extension of this.extensions.added) copy.addExtension(extension);
     return copy;

@@ -26,6 +26,7 @@ export const bytesOfText = (text: string): string => latin1(encodeText(text));
 /** The values of the other directives. */
 interface ConfigValues {
   readonly extensions: Extensions;
+  readonly passwordSource: string | null;
   text(name: DirectiveName): string;
   number(name: DirectiveName<'number'>): number;
   isOn(name: DirectiveName<'boolean'>): boolean;
@@ -56,7 +57,10 @@ export class DeclaredUsers {
     if (!this.#isStale) return users;
     this.#isStale = false;
     users.replaceAll(Array.from(this.#lines, ([name, { rules }]) => users.build(name, rules)));
-    const applies = this.#isRequirepassLater || users.default.passwordHashes.length === 0;
+    const applies =
+      this.#isRequirepassLater ||
+      this.#config.passwordSource !== null ||
+      users.default.passwordHashes.length === 0;
     if (applies && this.#config.text('requirepass') !== '') this.applyRequirepass();
     return users;
   }

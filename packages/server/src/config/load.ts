@@ -10,6 +10,7 @@ import {
   syntaxAdvice,
 } from '@slotmesh/conf-file';
 import type { Config } from './config.ts';
+import { MEMORY_LIMIT_MIN } from './presets.ts';
 import { type Directive, DirectiveError, UnsupportedValueError } from './table/directive.ts';
 import { findDirective, RETIRED_DIRECTIVES } from './table/index.ts';
 import { isForMissingModule, redisModuleOf } from './table/redis-modules.ts';
@@ -94,6 +95,14 @@ export function checkConfig(config: Config): void {
   }
   if (config.isOn('cluster-enabled') && config.text('replicaof') !== '') {
     throw new ConfigFileError(0, '', 'replicaof directive not allowed in cluster mode');
+  }
+  const sizesMemory = config.text('slotmesh-preset') !== 'none' && !config.isGiven('maxmemory');
+  if (sizesMemory && config.memoryLimitBytes > 0 && config.memoryLimitBytes < MEMORY_LIMIT_MIN) {
+    throw new ConfigFileError(
+      0,
+      '',
+      `a preset needs ${MEMORY_LIMIT_MIN >> 20} MiB of memory, and this node has ${config.memoryLimitBytes >> 20}. Raise its limit, or set maxmemory`,
+    );
   }
 }
 

@@ -113,12 +113,13 @@ function checkValues(config: Config): void {
 export function rewriteConfigText(old: string, config: Config, withDefaults = false): string {
   const rewriter = new Rewriter(old);
   for (const directive of DIRECTIVES) {
+    if (directive.name === 'requirepass' && config.passwordSource !== null) continue;
     const value =
       directive.name === 'requirepass'
         ? config.declaredUsers.requirepassInForce
         : config.text(directive.name);
     const lines = directive.kind.lines(value) ?? [];
-    const standard = directive.kind.lines(directive.standard) ?? [];
+    const standard = directive.kind.lines(config.defaultOf(directive)) ?? [];
     lines.forEach((args, i) => {
       // A directive of several lines writes those that differ, unless it must be whole.
       const differs = lines.length !== standard.length || args !== standard[i];

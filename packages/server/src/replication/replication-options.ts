@@ -4,6 +4,7 @@ import { announcedNames } from '@slotmesh/commands/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
 import { IMPORT_EXTENSION } from '@slotmesh/slot-migration/internal';
 import type { Config } from '../config/config.ts';
+import { backlogBytes } from '../config/warnings.ts';
 import { replicaPort } from '../security/node-ports.ts';
 import { nodePassword } from '../security/peer-check.ts';
 
@@ -36,7 +37,7 @@ export function replicationOptions(
       ...(config.isOn('cluster-enabled') ? [IMPORT_EXTENSION] : []),
     ],
     replicaModules: config.words('slotmesh-replica-modules'),
-    backlogBytes: config.number('repl-backlog-size'),
+    backlogBytes: backlogBytes(config),
     backlogTtlMs: config.number('repl-backlog-ttl') * 1000,
     timeoutMs: config.number('repl-timeout') * 1000,
     pingPeriodMs: config.number('repl-ping-replica-period') * 1000,

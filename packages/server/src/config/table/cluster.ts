@@ -107,6 +107,9 @@ export const CLUSTER_DIRECTIVES = [
   directive('slotmesh-recovery-silence', bool('yes'), { used }),
   // Bytes per second of each atomic slot migration; 0 = no limit.
   directive('slotmesh-slot-migration-rate', memory(0, 0, ULONG_MAX), { used }),
+  directive('slotmesh-preset', choice('none', ['store', 'cache', 'none']), { fixed, used }),
+  directive('slotmesh-memory-limit', memory(0, 0, LONG_MAX), { fixed, used }),
+  directive('slotmesh-disposable', bool('no'), { fixed, used }),
   directive('slotmesh-join', text('', joinList), { fixed, used }),
   directive('slotmesh-shards', integer(0, 0, SLOT_COUNT), { fixed, used }),
   directive('slotmesh-replicas', integer(0, 0, REPLICAS_MAX), { fixed, used }),

@@ -48,6 +48,9 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     requirepass: 'The password of the user `default`.',
     aclfile:
       'The file with [the users](security.md#users). ACL SAVE writes it. `user` lines in the configuration are the alternative.',
+    'slotmesh-password-file':
+      'A file with the password, relative to the working directory. At each start it overrides `requirepass`.',
+    'slotmesh-password-env': 'The same for the name of an environment variable.',
     'slotmesh-requirepass-overrides-aclfile':
       'Makes `requirepass` the only password of `default`, whatever the `aclfile` says.',
     'acllog-max-len': 'How many denials ACL LOG keeps.',
@@ -287,6 +290,12 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'The name of the machine that runs this node, so that [replicas and keepers are spread](deployment.md#machines-and-zones) over machines. Without it, the IP address stands for the machine.',
     'slotmesh-join':
       'The nodes at which this one [founds or joins its cluster](self-managing.md): hosts with optional ports, separated by commas. The flag `--join` sets it.',
+    'slotmesh-preset':
+      '`store` or `cache`: the defaults of [a recommended setup](which-setup.md#the-presets).',
+    'slotmesh-memory-limit':
+      'The memory that a preset divides. 0 means that of the container or the machine.',
+    'slotmesh-disposable':
+      'A durable shard that has lost all copies of its data serves again by itself, empty.',
     'slotmesh-shards':
       'The number of shards with which blank nodes found a cluster. With 0 they only join one.',
     'slotmesh-replicas': 'The number of replicas of each of those shards.',

@@ -77,6 +77,8 @@ export const SERVER_DIRECTIVES = [
   directive('maxmemory-clients', memoryOrPercent(DEFAULTS['maxmemory-clients']), { used }),
 
   directive('requirepass', text(), { used }),
+  directive('slotmesh-password-file', text(), { fixed, used }),
+  directive('slotmesh-password-env', text(), { fixed, used }),
   directive('aclfile', textOrEmpty(''), { fixed, used }),
   directive('slotmesh-requirepass-overrides-aclfile', bool('no'), { fixed, used }),
   directive('acllog-max-len', integer(DEFAULTS['acllog-max-len'], 0, LONG_MAX), { used }),

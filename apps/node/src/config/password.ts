@@ -1,0 +1,25 @@
+// A password from a file or a variable of the environment, which the process list does not show.
+
+import { decodeText } from '@slotmesh/conf-file';
+import { readSmallFile } from '@slotmesh/io';
+import { DirectiveError, errorText } from '@slotmesh/server';
+
+const FILE_BYTES_MAX = 64 * 1024;
+
+/** A missing or empty password is refused, because it would leave the server open. @throws DirectiveError */
+export function readPassword(from: 'file' | 'variable', name: string): string {
+  const text = from === 'file' ? readFile(name) : process.env[name];
+  if (typeof text !== 'string')
+    throw new DirectiveError('the environment has no variable of that name');
+  const password = text.replace(/[\r\n]+$/, '');
+  if (/^[^\r\n]+$/.test(password)) return password;
+  throw new DirectiveError(`the ${from} must have one line with the password`);
+}
+
+function readFile(path: string): string {
+  try {
+    return decodeText(readSmallFile(path, FILE_BYTES_MAX));
+  } catch (error) {
+    throw new DirectiveError(`can't read the password file: ${errorText(error)}`);
+  }
+}

@@ -1,0 +1,53 @@
+// Settings that a server accepts, although they do not do what their user is likely to expect.
+
+import { maxMemoryWithin } from './presets.ts';
+import type { DirectiveName } from './table/names.ts';
+
+const MIB = 1 << 20;
+
+interface Settings {
+  readonly memoryLimitBytes: number;
+  readonly passwordSource: string | null;
+  text(name: DirectiveName): string;
+  number(name: DirectiveName<'number'>): number;
+  isOn(name: DirectiveName<'boolean'>): boolean;
+  linesOf(name: DirectiveName): readonly (readonly string[])[];
+}
+
+/** The backlog counts against `maxmemory` and never shrinks, so a larger one would leave no room for keys. */
+export function backlogBytes(config: Pick<Settings, 'number'>): number {
+  const roomBytes = config.number('maxmemory') / 2 || Number.POSITIVE_INFINITY;
+  return Math.min(config.number('repl-backlog-size'), Math.max(Math.floor(roomBytes), MIB));
+}
+
+export function warningsOf(config: Settings): string[] {
+  const hasPreset = config.text('slotmesh-preset') !== 'none';
+  const fitting = maxMemoryWithin(config.memoryLimitBytes);
+  const isOverridden = (name: DirectiveName): boolean =>
+    config.linesOf(name).some(([value]) => value !== '' && value !== config.text(name));
+  const syncsWrites =
+    config.isOn('appendonly') &&
+    config.text('appendfsync') === 'always' &&
+    !config.isOn('no-appendfsync-on-rewrite');
+  const wantsWrites = config.isOn('slotmesh-durable') || config.text('slotmesh-preset') === 'store';
+  return [
+    isOverridden('slotmesh-join') &&
+      `--join is repeated, and only the last one has an effect: ${config.text('slotmesh-join')}. Give one list, with commas between the nodes`,
+    config.passwordSource !== null &&
+      isOverridden('requirepass') &&
+      `requirepass has no effect, because the password comes from ${config.passwordSource}`,
+    wantsWrites &&
+      !syncsWrites &&
+      !config.isOn('slotmesh-disposable') &&
+      'Acknowledged writes would not survive a power failure, and a durable shard would stay down until `slotmesh recover`. They need appendonly yes, appendfsync always and no-appendfsync-on-rewrite no, as in --preset store',
+    backlogBytes(config) < config.number('repl-backlog-size') &&
+      `repl-backlog-size counts against maxmemory, so only ${backlogBytes(config)} bytes of it are used`,
+    hasPreset &&
+      config.memoryLimitBytes > 0 &&
+      config.number('maxmemory') > fitting &&
+      `maxmemory is above the ${fitting / MIB}mb that fit into this node's ${Math.floor(config.memoryLimitBytes / MIB)} MiB, so the node may be killed when it is full`,
+    !hasPreset &&
+      config.number('slotmesh-memory-limit') > 0 &&
+      'slotmesh-memory-limit has no effect without --preset',
+  ].filter((warning) => warning !== false);
+}
