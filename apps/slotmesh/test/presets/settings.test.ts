@@ -1,0 +1,83 @@
+// Presets and passwords on the command line.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, it } from 'vitest';
+import { ask, RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { freePorts } from '../support/free-ports.ts';
+import { endAll, Program } from '../support/program.ts';
+
+const directory = useFolder();
+afterEach(endAll);
+
+const start = (line: string) => new Program(directory, ...line.split(' '));
+const write = (name: string, text: string) => writeFileSync(join(directory, name), text);
+
+it('--print-config shows the result without passwords, and starts nothing', async () => {
+  const line =
+    '--join a,b,c --preset store --print-config --memory-limit 1792mb --pass-env PATH --masterauth s3cret';
+  const { code, stdout } = await start(line).ended;
+  expect(code).toBe(0);
+  expect(stdout.split('\n')).toEqual(
+    expect.arrayContaining([
+      'maxmemory 1gb',
+      'appendfsync always',
+      '# requirepass is set, and not shown.',
+    ]),
+  );
+  expect(stdout).not.toMatch(/s3cret|Warning/);
+});
+
+it.each([
+  ['--preset store --memory-limit 256mb', 'a preset needs 384 MiB'],
+  ['--join a --preset store --shards 3 --single-shard', 'contradicts'],
+  ['--pass-env NO_SUCH_VARIABLE', 'no variable'],
+  ['--pass-file missing', "can't read the password file"],
+  ['--pass-file empty', 'one line with the password'],
+])('refuses %s', async (line, cause) => {
+  write('empty', '\n');
+  const ended = await start(`${line} --print-config`).ended;
+  expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining(cause) });
+});
+
+it('takes the password of a file at each start, also after CONFIG REWRITE', async () => {
+  const [port] = await freePorts(1);
+  write(
+    'redis.conf',
+    `port ${port}\nbind 127.0.0.1\nslotmesh-password-file password\nrequirepass ""\n`,
+  );
+  for (const [password, other] of [
+    ['first word', 'second'],
+    ['second', 'first word'],
+  ]) {
+    write('password', `\ufeff${password}\r\n`);
+    const server = start('redis.conf');
+    await server.printed('Ready to accept connections');
+    await expect(ask(port, 'AUTH', other)).rejects.toThrow('WRONGPASS');
+    await RespConnection.with(port, (one) =>
+      one.pipeline([
+        ['AUTH', password],
+        ['CONFIG', 'REWRITE'],
+      ]),
+    );
+    expect(readFileSync(join(directory, 'redis.conf'), 'utf8')).not.toContain(password);
+    await server.end();
+  }
+});
+
+it.each([
+  ['store', 'cache', '1,2'],
+  ['cache', 'store', ','],
+])('a local cluster keeps the preset %s', async (preset, other, values) => {
+  const [port] = await freePorts(3);
+  const line = `cluster --dir ${preset} --port ${port} --proxy-port no --dashboard-port no`;
+  const first = start(`${line} --preset ${preset}`);
+  await first.printed('The cluster is ready');
+  expect(await ask(port, 'MSET', 'a', 1, 'b', 2)).toBe('OK');
+  expect(await ask(port, 'INFO', 'slotmesh')).toContain('durable_member_count:3');
+  await first.end();
+  expect((await start(`${line} --preset ${other}`).ended).stderr).toContain('was made without');
+  await start(line).printed('The cluster is ready');
+  expect(await Promise.any([0, 1, 2].map((i) => ask(port + i, 'MGET', 'a', 'b')))).toBe(values);
+});
