@@ -171,8 +171,9 @@ function isBehind({ topology, options, facts, nowMs }: Candidacy, primary: NodeI
 function holdsAnyOf({ topology, facts, loadedMs }: Candidacy, primary: NodeIndex): boolean {
   // An offset is reported only for data of the primary's history, which may end without a key.
   if (facts.replicationOffset() > 0) return true;
-  const isOfShard = loadedMs === null ? null : (facts.hasHistoryOf?.(primary) ?? null);
-  if (isOfShard !== null) return isOfShard;
+  const isOfShard = facts.hasHistoryOf?.(primary);
+  if (isOfShard === false) return false;
+  if (isOfShard && loadedMs !== null) return true;
   if (facts.keyCount() === 0) return false;
   for (const slot of topology.slotsOf(primary)) {
     if (facts.keyCountInSlot(slot) > 0) return true;

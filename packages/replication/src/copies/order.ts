@@ -28,6 +28,12 @@ export function isOfShard(id: string, shardId: string): boolean {
   return id.slice(SHARD_AT, EPOCH_AT) === shardId.slice(0, DIGITS);
 }
 
+/** Whether a primary of any shard has stamped the history. The random id of another server hardly ever has an epoch that has existed. */
+export function isStamped(id: string, currentEpoch: number): boolean {
+  const epoch = Number.parseInt(id.slice(EPOCH_AT, EPOCH_AT + DIGITS), 16);
+  return epoch <= Math.min(currentEpoch, 0xffff) && !id.startsWith(UNNAMED, SHARD_AT);
+}
+
 /** Positive if `copy` is better, negative if `other` is, and 0 if neither is. Null if the positions do not show it. */
 export function orderCopies(
   copy: CopyPosition,

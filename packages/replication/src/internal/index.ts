@@ -2,7 +2,7 @@
 
 export type { ReplicationEffect, ReplicationInput } from '../contract.ts';
 export type { GivenUp, WriteSaver } from '../copies/given-up.ts';
-export { isOfShard, orderCopies, stampedId } from '../copies/order.ts';
+export { isOfShard, isStamped, orderCopies, stampedId } from '../copies/order.ts';
 export {
   type CopyPosition,
   compareCopies,
