@@ -14,6 +14,21 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 805_000_044,
+    settings: { judge: 'nodes', configured: true },
+    what: 'C3: a replica with the keys of a shard that no longer existed was elected',
+  },
+  {
+    seed: 805_000_018,
+    settings: { import: true },
+    what: 'an import gave up when a shard that had lost its data crashed again',
+  },
+  {
+    seed: 820_156,
+    settings: { import: true },
+    what: 'I7: an import did not wait for a Sentinel that had just started',
+  },
+  {
     seed: 810_538,
     settings: { import: true },
     what: 'I7: after failovers of a fenced source, an import advised an --abort that it then refused',
@@ -262,6 +277,11 @@ const BUGS: readonly Regression[] = [
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
+  {
+    seed: 820_214,
+    settings: { import: true },
+    what: 'I7: the operator did not follow the advice of a refused --abort',
+  },
   {
     seed: 789_000_229,
     settings: { judge: 'nodes', configured: true },

@@ -107,9 +107,14 @@ export class ImportOperator {
       demand('I7', ending === 'DATA_DIFFER' && !mayDiffer && last);
       demand('I7', isCalm && ++failures > CALM_FAILURES_MAX && `the tool keeps failing: ${last}`);
       if (isStale) yield* this.#emptyCluster();
-      else if (ending === 'DATA_DIFFER' || /--abort/.test(last))
-        yield* this.#start('abort', fencedIn(last));
+      else if (ending === 'DATA_DIFFER' || /--abort/.test(last)) yield* this.#abort();
     }
+  }
+
+  *#abort(): Story {
+    const { lines } = yield* this.#start('abort');
+    const fenced = fencedIn(lines[lines.length - 1]);
+    if (fenced) yield* this.#start('abort', fenced);
   }
 
   /** A FINISH that no shard has taken decides nothing. */

@@ -86,7 +86,9 @@ export function* planLiveImport(
       } catch (error) {
         // An aborted import stays aborted, and the keys of one that has finished stay.
         const isLost = error instanceof LostRecord && restarts < RESTARTS_MAX;
-        if (!isLost || !(yield* hasLostOnly(job, record.id, shards))) throw error;
+        const { id } = record;
+        if (!isLost || !(yield* retry(signal, job.disrupted, () => hasLostOnly(job, id, shards))))
+          throw error;
         job.output.note('A primary has restarted without its data. Starting over.');
       }
     }

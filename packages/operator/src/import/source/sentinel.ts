@@ -5,7 +5,9 @@ import type { Server } from '../connection.ts';
 import { Disruption, refuse } from '../errors.ts';
 import { listed } from '../preflight.ts';
 import { type Channel, nameOf } from '../servers.ts';
-import type { Task } from '../tasks.ts';
+import { sleep, type Task } from '../tasks.ts';
+
+const PAUSE_MS = 100;
 
 export function isSentinel(info: Info): boolean {
   return (info.get('redis_mode') ?? info.get('server_mode')) === 'sentinel';
@@ -16,6 +18,7 @@ export function* watchedPrimary(
   channel: Channel,
   sentinel: Server,
   name: string | undefined,
+  patienceMs: number,
 ): Task<Server> {
   const [reply] = yield* channel.call(sentinel, [['SENTINEL', 'MASTERS']]);
   const watched = listOf(reply).map((one) => (field: string) => textOf(fieldsOf(one).get(field)));
@@ -28,7 +31,9 @@ export function* watchedPrimary(
     );
   }
   if (primary('runid') === '' || primary('flags').includes('failover_in_progress')) {
-    throw new Disruption(`${subject} has no working primary now`);
+    if (patienceMs <= 0) throw new Disruption(`${subject} has no working primary now`);
+    yield* sleep(PAUSE_MS);
+    return yield* watchedPrimary(channel, sentinel, name, patienceMs - PAUSE_MS);
   }
   return {
     address: { host: primary('ip'), port: Number(primary('port')) },

@@ -28,6 +28,8 @@ export interface SourcePrimary extends Server {
 
 /** A replica that is down must not hold up the cut-over. */
 const REPLICA_MS_MAX = 500;
+/** A Sentinel that has just started has yet to meet its primary. */
+const SENTINEL_MS_MAX = 3000;
 
 export function isRedis6({ info }: SourcePrimary): boolean {
   return Number.parseInt(info.get('redis_version') ?? '', 10) === 6;
@@ -101,6 +103,11 @@ export class Source {
     );
   }
 
+  /** After the first contact the callers try again themselves, and may have to lift a fence first. */
+  get #patienceMs(): number {
+    return this.#known.size === 0 ? SENTINEL_MS_MAX : 0;
+  }
+
   /** Null if the given address is that of a cluster. A replica and a Sentinel name their primary. */
   *#standalone(channel: Channel): Task<SourcePrimary | null> {
     const { access } = this;
@@ -109,7 +116,8 @@ export class Source {
     const watched =
       reply === undefined || reply instanceof ReplyError
         ? yield* this.#withSentinelLogin(reply)
-        : isSentinel(infoOf(reply)) && (yield* watchedPrimary(channel, access, name));
+        : isSentinel(infoOf(reply)) &&
+          (yield* watchedPrimary(channel, access, name, this.#patienceMs));
     if (watched) return this.#primaryOf(watched, yield* channel.info(watched));
     const first = infoIn(reply ?? null, access);
     if (name !== undefined) refuse(`${nameOf(access)} is no Sentinel. Leave out --sentinel-name`);
@@ -135,7 +143,7 @@ export class Source {
       if (refusal && !isSentinel(infoOf(...(yield* channel.exchange(access, [['INFO']])))))
         return null;
       this.#hasSentinelLogin = true;
-      return yield* watchedPrimary(channel, access, name);
+      return yield* watchedPrimary(channel, access, name, this.#patienceMs);
     } finally {
       channel.close();
     }
