@@ -1,6 +1,6 @@
 # In the root of the repository:
 #   npm pack && docker build -f deploy/Dockerfile -t slotmesh .
-# A new node warms up with half the CPU time of Node.js 20: see docs/benchmarks.md.
+# A new node warms up with half the CPU time of Node.js 20: see docs/internals/measurements.md.
 FROM node:26-slim
 
 RUN --mount=type=bind,target=/context \

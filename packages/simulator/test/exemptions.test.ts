@@ -54,7 +54,7 @@ test('each rule of a judge finds a mutant', () => {
 });
 
 test('the manual lists exactly the losses that the judges permit', () => {
-  const [, section] = read('../../../docs/failover.md').split('## Which writes can be lost');
+  const [, section] = read('../../../docs/risks.md').split('## Which writes can be lost');
   const listed = [...section.split('\n## ')[0].matchAll(/^- `(.+?)`: /gm)].map((row) => row[1]);
   const permitted = ROWS.filter(([, { isLoss }]) => isLoss).map(([name]) => name);
   expect(listed.sort()).toEqual(permitted.sort());

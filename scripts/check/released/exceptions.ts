@@ -1,4 +1,4 @@
-// Where the check of releases does not apply. docs/upgrading.md tells users about each break, and what to do.
+// Where the check of releases does not apply. The changelog of slotmesh tells users about each break, and what to do.
 
 /** Subjects of one release's record that are known to be broken. */
 export interface Exception {

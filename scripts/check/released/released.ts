@@ -1,4 +1,4 @@
-// What was released keeps working: the built checkout is held to the record of every release. docs/upgrading.md describes the rules.
+// What was released keeps working: the built checkout is held to the record of every release. docs/internals/releases.md describes the rules.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

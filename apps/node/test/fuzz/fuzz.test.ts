@@ -37,7 +37,7 @@ describe('grown scenes', () => {
 
   it('leave out what is known to differ, and the document tells of each', () => {
     const page = readFileSync(
-      new URL('../../../../docs/compatibility.md', import.meta.url),
+      new URL('../../../../docs/internals/conformance.md', import.meta.url),
       'utf8',
     );
     const reasons = [

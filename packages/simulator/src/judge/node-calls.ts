@@ -15,7 +15,7 @@ import type { SlotModel } from './slot-model.ts';
 
 type Session = WatchedCall['session'];
 
-/** The proxy cannot distinguish a shorter wait from a slow refusal: see docs/proxy.md. */
+/** The proxy cannot distinguish a shorter wait from a slow refusal: see docs/internals/proxy-and-tools.md. */
 const BLOCKED_MS_MIN = 250;
 
 interface Blocked {

@@ -1,4 +1,4 @@
-// CLUSTER SLOT-STATS of Valkey 8 and Redis 8.2, and our option METRICS. What its figures count is in docs/monitoring.md.
+// CLUSTER SLOT-STATS of Valkey 8 and Redis 8.2, and our option METRICS. What its figures count is in docs/internals/data.md.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';

@@ -1,5 +1,5 @@
 // Hot path while `cluster-slot-stats-enabled` is on: what the commands on the keys of each slot cost; bench in
-// bench/execute.bench.ts. What counts for which slot is in docs/monitoring.md.
+// bench/execute.bench.ts. What counts for which slot is in docs/internals/data.md.
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
