@@ -18,6 +18,7 @@ import { checkFolders } from './folders.ts';
 import { checkKernels, fixKernels } from './kernels.ts';
 import { checkLayers } from './layers.ts';
 import { checkManifests, fixManifests } from './manifests.ts';
+import { checkManual } from './manual.ts';
 import { checkMarkdown, readTree } from './markdown.ts';
 import { packWorkspace, tarballName } from './pack.ts';
 import { checkTarball } from './publish.ts';
@@ -38,6 +39,7 @@ function report(name: string, findings: readonly Finding[]): boolean {
 async function checkSources(): Promise<boolean> {
   const packages = readPackages(root);
   const upgrading = readFileSync(join(root, 'docs/upgrading.md'), 'utf8');
+  const tree = readTree(root);
   const tooling = [...readCode(root, 'scripts')].flatMap(([path, text]) => checkLength(path, text));
   return [
     report('layers', checkLayers(packages)),
@@ -51,7 +53,8 @@ async function checkSources(): Promise<boolean> {
     report('manifests', checkManifests(packages, root)),
     report('versions', checkVersions(packages, root)),
     report('kernels', await checkKernels(root)),
-    report('markdown', checkMarkdown(readTree(root))),
+    report('markdown', checkMarkdown(tree)),
+    report('manual', checkManual(tree.pages)),
   ].every(Boolean);
 }
 
