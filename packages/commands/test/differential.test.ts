@@ -38,7 +38,7 @@ import {
 const GROWN_SEEDS = 8;
 const GROWN_PER_SEED = 500;
 const HELLO3: TestCommand = ['HELLO', '3', 'SETNAME', 'x'];
-/** Commands that are left out. docs/compatibility.md names both differences. */
+/** Commands that are left out. docs/internals/conformance.md names both differences. */
 const DIFFERENT: readonly RegExp[] = [
   /^MODULE LIST$/i, // Valkey lists its Lua engine.
   /^CLIENT SETNAME \S*\0\S*$/i, // Valkey checks a name only up to its first zero byte.

@@ -232,7 +232,7 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     'cluster-migration-barrier':
       'How many working replicas must stay when one leaves for a primary that has none.',
     'cluster-link-sendbuf-limit':
-      'The unsent bytes at which a link of the bus is closed. 0 means no limit.',
+      'The unsent bytes at which a link of the bus is closed. With 0, only [a stuck link](large-clusters.md#a-flood-of-published-messages) is closed, at 64 MiB.',
     'cluster-blacklist-ttl':
       'Seconds after CLUSTER FORGET for which gossip cannot bring the node back.',
     'cluster-ping-interval':
@@ -288,6 +288,8 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'The zone of this node. [Replicas and keepers are spread](deployment.md#machines-and-zones) over zones, and clients can read from a replica nearby.',
     'cluster-announce-machine':
       'The name of the machine that runs this node, so that [replicas and keepers are spread](deployment.md#machines-and-zones) over machines. Without it, the IP address stands for the machine.',
+  },
+  'Presets and joining': {
     'slotmesh-join':
       'The nodes at which this one [founds or joins its cluster](self-managing.md): hosts with optional ports, separated by commas. The flag `--join` sets it.',
     'slotmesh-preset':
