@@ -1,5 +1,5 @@
 // Where our server and Valkey 9.1 differ on purpose, or Valkey fails. Scenes that would meet one of these are
-// not played, so each of them is as narrow as it can be. The list is shown in docs/internals/conformance.md.
+// not played, so each of them is as narrow as it can be. The list is shown in docs/compatibility.md and docs/internals/conformance.md.
 
 import type { Step, Words } from '../../../scripts/testing/scenes/language.ts';
 

@@ -36,10 +36,9 @@ describe('grown scenes', () => {
   });
 
   it('leave out what is known to differ, and the document tells of each', () => {
-    const page = readFileSync(
-      new URL('../../../../docs/internals/conformance.md', import.meta.url),
-      'utf8',
-    );
+    const page = ['compatibility.md', 'internals/conformance.md']
+      .map((name) => readFileSync(new URL(`../../../../docs/${name}`, import.meta.url), 'utf8'))
+      .join('');
     const reasons = [
       ...KNOWN_DIFFERENCES.map(({ reason }) => reason),
       ...UNCERTAIN_FIGURES.values(),
