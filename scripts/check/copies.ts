@@ -44,6 +44,7 @@ const OWN_VALUES: Table = {
   'apps/proxy': ['LineError', 'OptionError', 'TlsError'],
   'apps/slotmesh': [
     'AofError',
+    'ConfigFileError',
     'ConnectionError',
     'FileLockedError',
     'ListenError',
