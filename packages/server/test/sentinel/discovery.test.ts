@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { ALWAYS } from '../support/durable-cluster.ts';
 import { fieldsOf, SentinelShard, WHO } from '../support/sentinel-shard.ts';
 
+const ASK_ANOTHER = expect.stringMatching(/^-IDONTKNOW /);
 const listOf = (shard: SentinelShard, node: number, what: string) =>
   (shard.askSentinel(node, `SENTINEL ${what}`)[0] as unknown[]).map(fieldsOf);
 
@@ -94,7 +95,7 @@ describe('the Sentinel port', () => {
       node,
       ...[WHO, 'SENTINEL master mymaster', 'SENTINEL masters', 'SENTINEL ckquorum mymaster'],
     );
-    expect(address).toBeNull();
+    expect(address).toEqual(ASK_ANOTHER);
     expect(primary).toMatch(/^-NOQUORUM /);
     expect(fieldsOf((all as unknown[])[0]).flags).toMatch(/^s_down,master/);
     expect(quorum).toMatch(/^-NOQUORUM 1 usable/);
@@ -114,13 +115,26 @@ describe('the Sentinel port', () => {
     shard.isolate(0);
     shard.start(0);
     for (let i = 0; i < 50; i++) {
-      expect(shard.askSentinel(0, WHO)).toEqual([null]);
+      expect(shard.askSentinel(0, WHO)).toEqual([ASK_ANOTHER]);
       shard.advance(100);
     }
     for (const other of [1, 2]) shard.setCut(0, other, false);
     shard.settled(3);
     shard.advance(1000);
     expect(shard.askSentinel(0, WHO)).toEqual([shard.addressOf(leader)]);
+  });
+
+  it('sends clients to another Sentinel after the restart of a replica, also without its folder', () => {
+    const shard = new SentinelShard(ALWAYS);
+    shard.kill(1, 2);
+    shard.isolate(1);
+    shard.nodes[2].disk.files.clear();
+    shard.start(1, 2);
+    expect(shard.askSentinel(1, WHO)).toEqual([ASK_ANOTHER]);
+    expect(shard.askSentinel(2, WHO, 'SENTINEL slaves mymaster')).toEqual([
+      ASK_ANOTHER,
+      ASK_ANOTHER,
+    ]);
   });
 
   it('names a primary that has no such port itself', () => {

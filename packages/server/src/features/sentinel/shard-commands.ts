@@ -2,11 +2,12 @@
 //
 // A node that cannot vouch for a primary has to make its clients ask the next Sentinel. Each question needs another answer for that:
 //
-//   get-master-addr-by-name   null. Nobody reads flags there.
+//   get-master-addr-by-name   the error IDONTKNOW. Predis takes null and every other error for final.
 //   masters                   the flag s_down. redis-py would raise an error without asking another Sentinel.
 //   master                    an error, if this node hears no majority. After s_down node-redis asks the same Sentinel again.
 
 import type { ReplyWriter } from '@slotmesh/resp';
+import { NO_NODE } from '@slotmesh/topology';
 import { ok, type Row } from './connection-commands.ts';
 import type { SentinelParts } from './parts.ts';
 import type { SentinelClient } from './sentinel-client.ts';
@@ -22,6 +23,7 @@ import {
 export const NO_SINGLE_SHARD =
   'This node is in no single shard, so it names no primary. See CLUSTER SINGLE-SHARD';
 const UNKNOWN_NAME = 'ERR No such master with that name';
+const NOT_KNOWN = 'IDONTKNOW This node knows no serving primary. Ask another Sentinel';
 
 export interface Question {
   readonly client: SentinelClient;
@@ -61,9 +63,15 @@ export const SHARD_COMMANDS: ReadonlyMap<string, Row<Answer>> = new Map<string, 
 /** For a subcommand whose argument is the name of the primary. */
 function named(answer: NamedAnswer): Answer {
   return ({ client, args, parts, shown }) => {
-    if (shown === null) return `ERR ${NO_SINGLE_SHARD}`;
+    if (shown === null) return withoutShard(parts);
     return args[0] === shown.name ? answer(shown, client, parts) : UNKNOWN_NAME;
   };
+}
+
+/** A node that has lost its folder learns of the shard, and then of its mode. */
+function withoutShard({ cluster }: SentinelParts): string {
+  const isNew = cluster.topology.ownerOf(0) === NO_NODE || cluster.automation?.notReadyReason;
+  return isNew ? NOT_KNOWN : `ERR ${NO_SINGLE_SHARD}`;
 }
 
 function writeFields(reply: ReplyWriter, fields: Fields): null {
@@ -84,11 +92,15 @@ function writeTexts(reply: ReplyWriter, texts: readonly string[]): null {
   return null;
 }
 
-function primaryAddress({ client: { reply }, args, shown }: Question): string | null {
-  if (shown === null) return `ERR ${NO_SINGLE_SHARD}`;
+function primaryAddress({ client: { reply }, args, parts, shown }: Question): string | null {
+  if (shown === null) return withoutShard(parts);
   if (args[0] === shown.name && shown.isServing) {
     return writeTexts(reply, [shown.hostOf(shown.primary), String(shown.primary.port)]);
   }
+  // If a majority has lost the primary, no Sentinel knows better. Predis would drop each that answers IDONTKNOW.
+  const { primary, heardCount, quorum } = shown;
+  const isInformed = heardCount >= quorum && primary.report !== null && !primary.isSelf;
+  if (args[0] === shown.name && !isInformed) return NOT_KNOWN;
   reply.nullArray();
   return null;
 }
