@@ -160,8 +160,12 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
     else if (error.isPassing) silences.set(view.self, 'it does not answer INFO');
     else throw error;
   }
+  // A new node never learns the slots of a dead primary. So the view with the most slots describes the nodes that do not answer.
+  const ranked = views
+    .map(({ nodes }) => ({ nodes, count: nodes.reduce((sum, { slots }) => sum + slots.count, 0) }))
+    .sort((a, b) => b.count - a.count);
   const entries = groupBy(
-    views.flatMap(({ nodes }) => nodes),
+    ranked.flatMap(({ nodes }) => nodes),
     ({ id }) => id,
   );
   const claimed = views.reduce((all, view) => all.union(ownEntryOf(view).slots), SlotSet.EMPTY);
