@@ -20,6 +20,7 @@ import { create } from '../admin/create.ts';
 import { planOf } from '../admin/steps.ts';
 import type { AdminTask } from '../admin/task.ts';
 import { type Census, type Contact, type Hello, type Seed, sharesList } from './census.ts';
+import { absentFounder } from './pod-names.ts';
 
 export type BlankDecision =
   | { readonly kind: 'join'; readonly record: ClusterRecord }
@@ -91,6 +92,8 @@ function decideToFound(own: Hello, contacts: readonly Contact[], shape: Shape): 
     return wait(`${count(missing, 'more blank node')}, to found the cluster`);
   }
   if (founder.id !== own.id) return wait(`${addressText(founder.address)} to found the cluster`);
+  const absent = absentFounder(own, contacts, nodeCountOf(shape));
+  if (absent !== undefined) return wait(`${absent}, or for a --join that lists single nodes`);
   return { kind: 'found', nodes: [founder, ...contacts.filter((one) => one !== founder)] };
 }
 

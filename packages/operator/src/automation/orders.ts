@@ -18,6 +18,7 @@ import { refuse } from '../admin/errors.ts';
 import { requireShardable } from '../admin/service-guards.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
 import { isLive, replicasMinOf, type SurveyedNode, survey } from '../admin/survey.ts';
+import { requireFirstPods } from './pod-names.ts';
 import { isMovingSlots, Situation } from './situation.ts';
 
 export interface ScaleRequest extends Partial<Shape> {
@@ -74,7 +75,7 @@ function isListed({ report }: SurveyedNode): boolean {
   return report?.info.get('join_listed') === '1';
 }
 
-/** The last names leave, because a StatefulSet removes its highest numbers. */
+/** The names that sort last leave, because a StatefulSet removes its highest numbers. */
 function chooseLeaving(nodes: readonly SurveyedNode[], shape: Shape): string[] {
   const rankOf = (node: SurveyedNode): number => Number(node.hostname === null && !isListed(node));
   const sorted = [...nodes].sort(
@@ -152,6 +153,12 @@ export function* scale({ cluster }: Run, request: ScaleRequest): ClusterTask<Ope
   const missing = nodeCountOf(wanted) - nodes.filter(isLive).length;
   const leaving = nodes.filter((node) => wanted.leaving.includes(lastingNameOf(node)));
   const isWaiting = waits && (missing <= 0 || leaving.length > 0);
+  const isShrinking = nodeCountOf(wanted) < nodeCountOf(before) || before.leaving.length > 0;
+  const checkPods = (now: readonly SurveyedNode[]): void => {
+    const staying = now.filter((node) => !wanted.leaving.includes(lastingNameOf(node)));
+    requireFirstPods(staying, nodeCountOf(wanted), isShrinking);
+  };
+  if (waits) checkPods(nodes);
   const stagesOf = (now: readonly SurveyedNode[]): Stages => {
     const newest = requireRecord(now);
     const record = newest.version < wanted.version ? wanted : newest;
@@ -161,6 +168,9 @@ export function* scale({ cluster }: Run, request: ScaleRequest): ClusterTask<Ope
     const wait = isWaiting ? awaitShape(new Situation(record, now)) : [];
     if (record.isPaused && wait.length > 0) refuse("the automation is paused: 'resume' it first");
     if (isWaiting && wait.length === 0) refuseNamesakes(leaving, now);
+    // A pod that was pending may have joined meanwhile.
+    if (isWaiting && isShrinking && wait.length === 0)
+      checkPods(now.filter((node) => node.primary !== null || node.slots.count > 0));
     return [recording(`Set the wanted shape to ${shapeText}`, record, now), wait];
   };
   const names = [...new Set(leaving.map(labelOf))].sort(compareNames).join(', ');
