@@ -26,6 +26,8 @@ export interface StewardOptions {
   readonly address: NodeAddress;
   /** How long an absent node may take to return. Places are improved after a tenth of it without a change. */
   readonly patienceMs: number;
+  /** A node may take this long to save a change, so the time limits of a round grow with it. */
+  readonly nodeTimeoutMs?: number;
   /** They only seed the record of a cluster that has none. */
   readonly flags: Partial<Shape> & { readonly isDurable: boolean };
   readonly onStep: (text: string) => void;
@@ -39,6 +41,8 @@ export type Round =
 const REPLY_TIMEOUT_MS = 3000;
 /** A migration that keeps failing must not hold up the healing. */
 const RETRIES_MS = 2000;
+/** A huge node timeout must not let one silent node stop the rounds. */
+const SAVE_MS_MAX = 60_000;
 const CALM_SHARE = 0.1;
 
 function firstDue(situation: Situation, rules: readonly Rule[]): Step[] {
@@ -60,8 +64,13 @@ export class Steward {
 
   /** @throws MigrationError, AdminError: the next round may succeed */
   *round(options: StewardOptions): AdminTask<Round> {
-    const seeds = [options.address];
-    const run = new Run({ seeds, replyTimeoutMs: REPLY_TIMEOUT_MS, patienceMs: RETRIES_MS });
+    const { address, nodeTimeoutMs = 0 } = options;
+    const saveMs = Math.min(nodeTimeoutMs, SAVE_MS_MAX);
+    const run = new Run({
+      seeds: [address],
+      replyTimeoutMs: Math.max(REPLY_TIMEOUT_MS, saveMs),
+      patienceMs: Math.max(RETRIES_MS, saveMs),
+    });
     this.#run = run;
     const steps = this.#plan(run, yield* survey(run.cluster), options);
     const before = this.#ranAtMs;

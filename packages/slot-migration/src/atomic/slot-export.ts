@@ -62,6 +62,7 @@ const TARGET_LOST = `${TARGET_LEFT}: the target node has failed, or is not a pri
 const BACKLOG_FULL = `${TARGET_LEFT}: its unconfirmed changes exceed the client-output-buffer-limit of replicas`;
 const TOO_MANY_CHANGES = 'The changes that wait to be sent take more than 256 MB';
 const NOT_LEADING = 'This node has stopped leading its shard, whose record decides about the slots';
+const NOT_RECORDED = "The target's shard has not recorded the move in time";
 const NOT_TAKEN_IN_TIME = 'Unpaused before migration completed: the target has not taken the slots';
 
 type Question = 'auth' | 'establish' | 'keys' | 'parts' | 'ack' | 'copied' | 'prepare' | 'take';
@@ -534,7 +535,8 @@ export class SlotExport {
     ) {
       // The next attempt sends the backlog while writers wait, however long that takes.
       if (!this.#window.isEmpty) this.#throttle.exhaust();
-      this.#tryLater('Clients write faster than the target takes the changes', nowMs);
+      if (commit !== undefined && this.#isPreparing) this.#tryLater(NOT_RECORDED, nowMs);
+      else this.#tryLater('Clients write faster than the target takes the changes', nowMs);
     }
   }
 
@@ -552,7 +554,7 @@ export class SlotExport {
     else if ((this.#isCancelled || isLate) && commit.withdraw()) {
       this.state = 'connecting';
       if (this.#isCancelled) this.#end('cancelled', '', nowMs);
-      else this.#tryLater("The target's shard has not recorded the move in time", nowMs);
+      else this.#tryLater(NOT_RECORDED, nowMs);
     } else if (!this.stopsBeforeTake) commit.confirm();
     return true;
   }

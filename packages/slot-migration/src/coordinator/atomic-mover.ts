@@ -22,6 +22,8 @@ const SPREAD_MS_MAX = 5000;
 
 /** A source that leads logs in to the target with `masterauth`, which a cluster without replicas may lack. */
 const LOGIN_FAILURE = /auth|WRONGPASS|NOPERM/i;
+/** The target has answered, but is not ready. The source limits its own attempts then, and fails with that cause. */
+const TARGET_WAITS = /^(BUSY|LOADING|CLUSTERDOWN|The target's shard) /;
 
 /**
  * Moves the slots. If the migration is stopped, they stay at the source.
@@ -98,7 +100,8 @@ function* follow(
   let job = first;
   try {
     while (isRunning(job)) {
-      if (job.state !== 'connecting') connectedAtMs = cluster.nowMs;
+      if (job.state !== 'connecting' || TARGET_WAITS.test(job.message))
+        connectedAtMs = cluster.nowMs;
       const isCutOff = cluster.nowMs - connectedAtMs > limits.patienceMs;
       // The migration may have ended meanwhile, so the reply does not matter.
       if (isCutOff || parts.isStopped()) {

@@ -65,6 +65,7 @@ export class Stewardship {
     const task = (this.#steward as Steward).round({
       address: localAddress(server.config),
       patienceMs: 1000 * server.config.number('slotmesh-join-patience'),
+      nodeTimeoutMs: server.config.number('cluster-node-timeout'),
       flags: flagsOf(server.config),
       onStep: (text) => log.notice(`Automation: ${text}`),
     });
