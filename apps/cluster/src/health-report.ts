@@ -13,6 +13,7 @@ import {
   extensionVersionsOf,
   isSingleShard,
   lostWritesNotes,
+  setupNotes,
 } from '@slotmesh/operator/internal';
 import { keyCountOf } from '@slotmesh/slot-migration';
 
@@ -55,7 +56,7 @@ export function healthReportOf(
     ({ code }) =>
       code === 'AUTOMATION_WAITS' || (code === 'SINGLE_POINT_OF_FAILURE' && !isPlacementStrict),
   );
-  notes.push(...lostWritesNotes(nodes));
+  notes.push(...lostWritesNotes(nodes), ...setupNotes(nodes));
   const findings = all.filter((one) => !notes.includes(one));
   const isWorkingReplicaOf = (id: string) => (node: SurveyedNode) =>
     node.primary === id && node.report?.info.get('master_link_status') === 'up';

@@ -10,7 +10,7 @@ import { afterAll, expect, it } from 'vitest';
 const DEPLOY = fileURLToPath(new URL('../../../deploy/', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'slotmesh-container-'));
 const STAND_IN = `#!/bin/sh
-if [ "$1" = node ]; then echo "$@"; cat >&2; else printf '<%s>' "$REDISCLI_AUTH" >&2; fi
+if [ "$1" = node ]; then echo "$@"; cat >&2; else printf '<%s>' "$REDISCLI_AUTH" >&2; printf %s "$INFO"; fi
 `;
 writeFileSync(join(folder, 'slotmesh'), STAND_IN, { mode: 0o755 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -41,6 +41,16 @@ it.each(['', '\n', '\r\n', '\n\n'])(
 it.each(['\n', '\r\n', 'a\nb'])('refuses the secret %j', (secret) => {
   const { status, stderr } = run('start', secret);
   expect([status, stderr]).toEqual([2, expect.stringContaining('must be one line')]);
+});
+
+it.each([
+  ['join_state:member\njoin_not_ready_reason:No space left', /member: No space left\n$/],
+  ['join_state:member\njoin_not_ready_reason:No answer from 2 of 3 nodes', /kubectl delete pod/],
+  ['master_link_status:down\nmaster_link_stall_reason:No space left', /No space left/],
+  ['master_link_status:up\ndurable_role:outsider\ndurable_stall_reason:No space', /No space/],
+])('the readiness probe names the cause of %j', (fields, cause) => {
+  const { status, stderr } = run('ready', 'a', { INFO: `loading:0\n${fields}` });
+  expect([status, stderr]).toEqual([1, expect.stringMatching(cause)]);
 });
 
 it('names the machine after the Kubernetes node', () => {

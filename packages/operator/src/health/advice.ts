@@ -52,6 +52,8 @@ export const ADVICE = {
     "Add a node in a third place with 'add-node --replica'. The keepers then spread by themselves.",
   spreadPrimaries: "Move a primary elsewhere with 'failover --from NODE'. It takes three places.",
   tooFewPrimaries: "Run 'durable ADDRESS on', which needs three nodes, or grow to three primaries.",
+  flagIgnored: 'Flags only set the first shape. Run that command, or change the flag.',
+  clocksDiffer: 'Synchronize the clocks. Keys expire early or late after a failover or a move.',
   lostWrites:
     "Read them with 'slotmesh lost-writes ADDRESS --print', and remove them with --delete.",
   lostWritesDropped:

@@ -45,6 +45,10 @@ export type FindingCode =
   | 'IMPORT_UNFINISHED'
   /** A node has given up writes. Only in the notes of `slotmesh check` and of the dashboard. */
   | 'LOST_WRITES'
+  /** A flag of `--join` differs from what the cluster has stored. Only in the notes of `slotmesh check`. */
+  | 'FLAG_IGNORED'
+  /** The wall clocks of two nodes differ. Only in the notes of `slotmesh check`. */
+  | 'CLOCKS_DIFFER'
   | 'MEMORY_NEAR_LIMIT';
 
 /** Something that is wrong with a cluster. */

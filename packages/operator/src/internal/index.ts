@@ -35,6 +35,7 @@ export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';
 export { type ExtensionVersion, extensionVersionsOf } from '../health/extension-health.ts';
 export { lostWritesNotes } from '../health/lost-writes.ts';
+export { setupNotes } from '../health/setup-notes.ts';
 export { ImportError, Stopped } from '../import/errors.ts';
 export { type FileKey, fileKeys } from '../import/file-keys.ts';
 export { Import } from '../import/import.ts';

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { tally } from '../../../commands/test/support/tally-extension.ts';
 import { ADVICE } from '../../src/health/advice.ts';
 import { lostWritesNotes } from '../../src/health/lost-writes.ts';
+import { setupNotes } from '../../src/health/setup-notes.ts';
 import { checkHealth, type FindingCode } from '../../src/index.ts';
 import { joined } from '../automation/joined.ts';
 import { Folder } from './folder.ts';
@@ -38,7 +39,12 @@ function created(site: Site, count: number, replicas: number, durable = false): 
   return site;
 }
 
-const notesOf = (site: Site) => lostWritesNotes(site.run(site.admin().nodes()));
+const NOTES: readonly FindingCode[] = ['LOST_WRITES', 'FLAG_IGNORED', 'CLOCKS_DIFFER'];
+
+function notesOf(site: Site) {
+  const nodes = site.run(site.admin().nodes());
+  return [...lostWritesNotes(nodes), ...setupNotes(nodes)];
+}
 
 /** Node 1 has given up its copy. */
 function afterLoss(directives: Record<string, string>): Site {
@@ -508,6 +514,31 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.operate({ name: 'durable', mode: 'on' });
     },
   },
+  flagIgnored: {
+    code: 'FLAG_IGNORED',
+    *scene() {
+      const site = joined(1, 2);
+      site.stop(2);
+      site.servers.nodes[2].configure({ 'slotmesh-durable': 'yes' });
+      site.start(2);
+      site.servers.advance(7000);
+      expect(notesOf(site)[0].message).toContain("'durable ADDRESS on'");
+      yield site;
+      site.operate({ name: 'durable', mode: 'on' });
+      site.servers.advance(1000);
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
+  clocksDiffer: {
+    code: 'CLOCKS_DIFFER',
+    *scene() {
+      const site = Site.formed(1, 1);
+      site.servers.nodes[1].moveClock(3_600_000);
+      yield site;
+      site.servers.nodes[1].moveClock(-3_600_000);
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
   lostWrites: {
     code: 'LOST_WRITES',
     *scene() {
@@ -533,7 +564,7 @@ it.each(Object.entries(CASES))('%s', (name, { code, replicas = 1, scene }) => {
   const steps = scene();
   const site: Site = steps.next().value;
   const hosts = code === 'SINGLE_POINT_OF_FAILURE';
-  const findings = code === 'LOST_WRITES' ? notesOf(site) : site.findings(replicas, hosts);
+  const findings = NOTES.includes(code) ? notesOf(site) : site.findings(replicas, hosts);
   const given = findings.map((one) => `${one.code}: ${one.advice.replace(/[\d.]+:\d+/, 'NODE')}`);
   expect(given, JSON.stringify(findings)).toContain(
     `${code}: ${ADVICE[name as keyof typeof ADVICE]}`,

@@ -10,6 +10,7 @@ import { type ClusterRecord, parseHello, parseRecord } from '@slotmesh/operator/
 import { NO_NODE } from '@slotmesh/topology';
 import type { SelfManagement } from '../../cluster/feature-ports.ts';
 import type { ClusterFeature } from '../../cluster/features.ts';
+import { IgnoredFlags } from './ignored-flags.ts';
 import { Joining } from './joining.ts';
 import { protectLastCopy } from './last-copy.ts';
 import { Membership } from './membership.ts';
@@ -35,6 +36,7 @@ export class Automation implements ClusterFeature, SelfManagement {
   readonly #reception: Reception;
   readonly #joining: Joining;
   readonly #stewardship: Stewardship;
+  readonly #ignoredFlags: IgnoredFlags;
   readonly #senders = new WeakMap<Session, Sender>();
   /** The record in the save of nodes.conf that is in progress. */
   #saving: ClusterRecord | null = null;
@@ -48,6 +50,7 @@ export class Automation implements ClusterFeature, SelfManagement {
     this.#reception = new Reception(parts, this.#membership);
     this.#joining = new Joining(parts, this.#membership, this.#reception);
     this.#stewardship = new Stewardship(parts, this.#membership);
+    this.#ignoredFlags = new IgnoredFlags(parts);
     this.isFounding = this.#membership.record?.version === 0;
     this.#updateRules();
   }
@@ -79,6 +82,7 @@ export class Automation implements ClusterFeature, SelfManagement {
     this.#updateRules();
     this.#joining.tick();
     this.#stewardship.tick(this.#joining.mayAdopt);
+    this.#ignoredFlags.tick(this.#state === 'member' ? membership.record : null);
   }
 
   saving(): Partial<NodesConf> {
@@ -243,12 +247,15 @@ export class Automation implements ClusterFeature, SelfManagement {
 
   fields(): InfoField[] {
     const { record, recordText } = this.#membership;
+    const { notReadyReason } = this.#parts.server;
     const own: InfoField[] = [
       ['join_state', this.#state],
-      ['join_ready', Number(this.#parts.server.notReadyReason === null)],
+      ['join_ready', Number(notReadyReason === null)],
       ['join_waits_for', this.#waitsFor],
       ['join_listed', Number(this.#joining.isListed)],
       ['join_steward', Number(this.#stewardship.isSteward)],
+      ['join_not_ready_reason', notReadyReason ?? ''],
+      ['join_ignored_flags', this.#ignoredFlags.text],
     ];
     if (record === null) return own;
     return [

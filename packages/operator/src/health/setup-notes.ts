@@ -1,0 +1,45 @@
+// What is wrong with the flags and the machines of a cluster that works. Scripts wait for the status `ok`, so these are notes.
+
+import { listOf } from '../admin/node-names.ts';
+import { groupBy, isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
+import { ADVICE } from './advice.ts';
+import type { Finding } from './finding.ts';
+
+/** Twice the default time for a reply, because the clocks are not read at one moment. */
+const CLOCK_GAP_SECONDS_MAX = 10;
+
+/** Ignored flags, and clocks that differ. `nodes` must come from one survey. */
+export function setupNotes(nodes: readonly SurveyedNode[]): Finding[] {
+  const live = nodes.filter(isLive);
+  return [...ignoredFlags(live), ...differentClocks(live)];
+}
+
+function ignoredFlags(live: readonly LiveNode[]): Finding[] {
+  const groups = groupBy(live, ({ report }) => report.info.get('join_ignored_flags') ?? '');
+  groups.delete('');
+  return [...groups].map(([text, nodes]) => ({
+    code: 'FLAG_IGNORED',
+    severity: 'warning',
+    nodes: nodes.map(({ id }) => id),
+    message: `Ignored at ${listOf(nodes)}: ${text}.`,
+    advice: ADVICE.flagIgnored,
+  }));
+}
+
+function differentClocks(live: readonly LiveNode[]): Finding[] {
+  const timeOf = ({ report }: LiveNode) => Number(report.info.get('server_time_usec')) / 1e6;
+  const sorted = live.filter((node) => timeOf(node) > 0).sort((a, b) => timeOf(a) - timeOf(b));
+  if (sorted.length < 2) return [];
+  const [first, last] = [sorted[0], sorted[sorted.length - 1]];
+  const seconds = Math.round(timeOf(last) - timeOf(first));
+  if (seconds <= CLOCK_GAP_SECONDS_MAX) return [];
+  return [
+    {
+      code: 'CLOCKS_DIFFER',
+      severity: 'warning',
+      nodes: [last.id, first.id],
+      message: `The clock of ${last.name} is ${seconds} s ahead of that of ${first.name}.`,
+      advice: ADVICE.clocksDiffer,
+    },
+  ];
+}
