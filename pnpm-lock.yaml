@@ -74,6 +74,12 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../../packages/crc16-slots
+      '@slotmesh/io':
+        specifier: workspace:^
+        version: link:../../packages/io
+      '@slotmesh/metrics':
+        specifier: workspace:^
+        version: link:../../packages/metrics
       '@slotmesh/operator':
         specifier: workspace:^
         version: link:../../packages/operator

@@ -213,7 +213,10 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'conf-file',
     ),
   ],
-  ['apps/cluster', outside('crc16-slots', 'resp', 'aof', 'slot-migration', 'operator', 'connect')],
+  [
+    'apps/cluster',
+    outside('crc16-slots', 'resp', 'aof', 'slot-migration', 'operator', 'connect', 'io', 'metrics'),
+  ],
   ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file')],
   [
     'apps/dashboard',

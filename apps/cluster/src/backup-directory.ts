@@ -28,6 +28,7 @@ export class BackupDirectoryError extends Error {
 /** Its methods throw {@link BackupDirectoryError}. */
 export class BackupDirectory implements BackupFolder {
   readonly path: string;
+  readonly #closers = new Set<() => void>();
 
   constructor(path: string) {
     this.path = path;
@@ -58,22 +59,29 @@ export class BackupDirectory implements BackupFolder {
   create(name: string): BackupFile {
     const path = join(this.path, name);
     const partial = `${path}.partial`;
-    const file = this.#guard(() => {
+    let file = this.#guard(() => {
       mkdirSync(this.path, { recursive: true });
       return openSync(partial, 'w', FILE_MODE);
     });
+    const close = (): void => {
+      const closed = file;
+      // A late write must fail, and not reach another file with this number.
+      file = -1;
+      if (this.#closers.delete(close)) closeSync(closed);
+    };
+    this.#closers.add(close);
     return {
       write: (bytes) => this.#guard(() => writeFileSync(file, bytes)),
       commit: () =>
         this.#guard(() => {
           fsyncSync(file);
-          closeSync(file);
+          close();
           renameSync(partial, path);
           syncDirectory(this.path);
         }),
       discard: () =>
         this.#guard(() => {
-          closeSync(file);
+          close();
           rmSync(partial);
         }),
     };
@@ -83,17 +91,31 @@ export class BackupDirectory implements BackupFolder {
     this.#guard(() => rmSync(join(this.path, name)));
   }
 
+  /** Deletes the directory. Files that an error has left open would keep their space. */
+  destroy(): void {
+    this.#guard(() => {
+      for (const close of this.#closers) close();
+      rmSync(this.path, { recursive: true, force: true });
+    });
+  }
+
   #guard<T>(act: () => T): T {
-    try {
-      return act();
-    } catch (error) {
-      throw new BackupDirectoryError(`cannot use ${this.path}: ${(error as Error).message}`);
-    }
+    return guarded(this.path, act);
+  }
+}
+
+/** Reports what `act` throws as a {@link BackupDirectoryError}. */
+export function guarded<T>(path: string, act: () => T): T {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof BackupDirectoryError) throw error;
+    throw new BackupDirectoryError(`cannot use ${path}: ${(error as Error).message}`);
   }
 }
 
 /** Makes a rename durable. Windows cannot open a directory, and does not need to. */
-function syncDirectory(path: string): void {
+export function syncDirectory(path: string): void {
   if (process.platform === 'win32') return;
   const directory = openSync(path, 'r');
   try {

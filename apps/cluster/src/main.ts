@@ -3,11 +3,13 @@
 import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline/promises';
 import { withLoginAdvice } from '@slotmesh/connect';
+import { ListenError } from '@slotmesh/io';
 import { type AdminCommand, AdminError, ClusterAdmin, checkHealth } from '@slotmesh/operator';
 import {
   Import,
   type ImportCommand,
   ImportError,
+  POSITION_KEY,
   Stopped,
   StopSignal,
   type Task,
@@ -16,10 +18,16 @@ import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { withoutPasswordsOf } from '@slotmesh/resp/internal';
 import { MigrationError, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
+import { runSchedule } from './backup-schedule.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf } from './health-report.ts';
 import { accessTo, TIME } from './import/wires.ts';
-import { parseToolOptions, type ToolCommand, type ToolOptions } from './options.ts';
+import {
+  parseToolOptions,
+  type SeriesCommand,
+  type ToolCommand,
+  type ToolOptions,
+} from './options.ts';
 import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
 import { TaskRunner } from './task-runner.ts';
 import { usageOf } from './usage.ts';
@@ -71,8 +79,21 @@ export async function execute(
 }
 
 async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
-  const { command, coordinator } = options;
+  const { command } = options;
   if (command.name === 'import') return importData(options, command, output);
+  if (command.name === 'backup-series') return keepBackups(options, command, output);
+  return withTool(options, output, (tool) => {
+    if (command.name === 'check') return check(tool, command);
+    return command.name === 'call' ? call(tool, command) : operate(tool, command);
+  });
+}
+
+async function withTool(
+  options: ToolOptions,
+  output: ToolOutput,
+  use: (tool: Tool) => Promise<number>,
+): Promise<number> {
+  const { coordinator } = options;
   const runner = new TaskRunner(loginCommands(coordinator.credentials ?? {}), options.tls);
   const admin = new ClusterAdmin({
     ...coordinator,
@@ -80,10 +101,8 @@ async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
     onStep: (text) => output.step(text),
     onNote: (text) => output.note(text),
   });
-  const tool = { options, admin, runner, output };
   try {
-    if (command.name === 'check') return await check(tool, command);
-    return await (command.name === 'call' ? call(tool, command) : operate(tool, command));
+    return await use({ options, admin, runner, output });
   } finally {
     runner.close();
   }
@@ -123,10 +142,11 @@ async function call(
   return replies.some((one) => one instanceof NoReply || one instanceof ReplyError) ? FAILED : DONE;
 }
 
-/** The first signal stops the plan in good order, the second one at once. */
+/** The first signal stops the plan in good order, the second one at once. `finish` runs before a success is reported. */
 async function operate(
   { options, admin, runner, output }: Tool,
   command: AdminCommand,
+  finish?: () => void,
 ): Promise<number> {
   const plan = await runner.run(admin.plan(command));
   output.plan(plan);
@@ -143,11 +163,51 @@ async function operate(
   try {
     output.isCopying = command.name === 'backup' || command.name === 'restore';
     const result = await runner.run(plan.start());
+    if (result.outcome === 'done') finish?.();
     output.result(result);
     return result.outcome === 'done' ? DONE : STOPPED;
   } finally {
     process.off('SIGINT', stop).off('SIGTERM', stop);
   }
+}
+
+async function keepBackups(
+  options: ToolOptions,
+  command: SeriesCommand,
+  output: ToolOutput,
+): Promise<number> {
+  const { series, schedule } = command;
+  // Each address is tried alone, because it may be that of a blank node.
+  const take = async (): Promise<number> => {
+    for (const seed of options.coordinator.seeds) {
+      const coordinator = { ...options.coordinator, seeds: [seed] };
+      const code = await withTool({ ...options, coordinator }, output, (tool) =>
+        addBackup(tool, command),
+      ).catch((error: unknown) => report(error, output));
+      if (code !== FAILED) return code;
+    }
+    return FAILED;
+  };
+  if (schedule === null || options.isDryRun) return take();
+  await runSchedule(series, schedule, {
+    take: async () => (await take()) === DONE,
+    note: (text) => output.note(text),
+  });
+  return DONE;
+}
+
+async function addBackup(tool: Tool, { series, keep }: SeriesCommand): Promise<number> {
+  const { options, admin, runner, output } = tool;
+  const command = { name: 'backup', folder: series.unfinished } as const;
+  const primaries = (await runner.run(admin.nodes())).filter(({ primary }) => primary === null);
+  if ((await runner.run(admin.call(primaries, ['EXISTS', POSITION_KEY]))).includes(1)) {
+    const message = `the cluster has only a part of its data until its restore ends. Finish that, or delete the key ${POSITION_KEY}`;
+    throw new AdminError('BAD_BACKUP', message);
+  }
+  if (options.isDryRun) return operate(tool, command);
+  const takenAtMs = Date.now();
+  const commit = () => series.commit({ takenAtMs, keep }, (text) => output.step(text));
+  return series.exclusively(() => operate(tool, command, commit));
 }
 
 /** A timer of Node.js with a longer delay fires at once. */
@@ -224,6 +284,7 @@ function report(error: unknown, output: Pick<ToolOutput, 'error'>): number {
     error instanceof MigrationError ||
     error instanceof AdminError ||
     error instanceof ImportError ||
+    error instanceof ListenError ||
     error instanceof BackupDirectoryError;
   if (!isKnown) throw error;
   const open = error instanceof MigrationError ? error.openSlots : null;

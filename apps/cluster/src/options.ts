@@ -17,11 +17,23 @@ import type { ImportCommand } from '@slotmesh/operator/internal';
 import type { Login } from '@slotmesh/resp';
 import type { CoordinatorOptions } from '@slotmesh/slot-migration';
 import { BackupDirectory } from './backup-directory.ts';
+import type { Schedule } from './backup-schedule.ts';
+import { BackupSeries } from './backup-series.ts';
 import { UsageError } from './errors.ts';
 import { IMPORT_FLAGS, readImport } from './import/options.ts';
 import { resolveNodeName } from './node-name.ts';
 
+/** `backup --keep`. */
+export interface SeriesCommand {
+  readonly name: 'backup-series';
+  readonly series: BackupSeries;
+  readonly keep: number;
+  /** Null: one backup, now. */
+  readonly schedule: Schedule | null;
+}
+
 export type ToolCommand =
+  | SeriesCommand
   | AdminCommand
   | ImportCommand
   | ({ readonly name: 'check'; readonly isPlacementStrict: boolean } & HealthOptions)
@@ -52,6 +64,9 @@ const FLAGS = {
   'strict-placement': SWITCH,
   keep: { type: 'string', multiple: true },
   discard: { type: 'string', multiple: true },
+  every: TEXT,
+  'metrics-port': TEXT,
+  bind: TEXT,
   only: TEXT,
   strategy: TEXT,
   weight: { type: 'string', multiple: true },
@@ -167,8 +182,16 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
     },
   ],
   ['call', { flags: ['only'], operandsMax: Infinity, isUnasked: true, read: readCall }],
-  ['backup', { flags: [], operandsMax: 1, isUnasked: true, read: folderReader('backup') }],
-  ['restore', { flags: ['replace-keys'], operandsMax: 1, read: folderReader('restore') }],
+  [
+    'backup',
+    {
+      flags: ['keep', 'every', 'metrics-port', 'bind'],
+      operandsMax: 1,
+      isUnasked: true,
+      read: readBackup,
+    },
+  ],
+  ['restore', { flags: ['replace-keys'], operandsMax: 1, read: readRestore }],
   [
     'import',
     {
@@ -217,7 +240,7 @@ export async function parseToolOptions(
     isJson: values.json ?? false,
     ...given('tls', createTlsClient(tls, addresses)),
     coordinator: {
-      seeds: form.addresses === 'many' ? addresses : addresses.slice(0, 1),
+      seeds: form.addresses === 2 ? addresses.slice(0, 1) : addresses,
       replaceKeys: values['replace-keys'] ?? false,
       ...given('credentials', credentialsOf(login)),
       ...given('keyByKey', values['key-by-key']),
@@ -273,7 +296,9 @@ function splitWords(name: string, form: CommandForm, words: readonly string[], v
     const isAddress = /^[a-z]+:\/\/|:\d{1,5}$/i.test(stray);
     throw new UsageError(`unknown argument ${isAddress ? withoutPassword(stray) : place}`);
   }
-  return { addressWords: words.slice(0, count), operands };
+  // A URL or the path of a socket may contain commas.
+  const isList = name === 'backup' && values.keep && count === 1 && !/[/@]/.test(words[0]);
+  return { addressWords: isList ? words[0].split(',') : words.slice(0, count), operands };
 }
 
 function credentialsOf({ user, password }: Login) {
@@ -410,13 +435,44 @@ function readCall({ values: { only }, operands }: CommandLine): ToolCommand {
   return { name: 'call', words: operands, only: only ?? null };
 }
 
-function folderReader(name: 'backup' | 'restore'): CommandForm['read'] {
-  return ({ operands: [path] }) => ({
-    name,
-    folder: new BackupDirectory(
-      required(path || undefined, `${name} needs ADDRESS and a directory`),
-    ),
-  });
+function readBackup({ values, operands }: CommandLine): ToolCommand {
+  const path = required(operands[0] || undefined, 'backup needs ADDRESS and a directory');
+  const [keep, schedule] = [numberOf(values, 'keep'), scheduleOf(values)];
+  if (keep === undefined) return { name: 'backup', folder: new BackupDirectory(path) };
+  if (!(Number.isInteger(keep) && keep > 0)) {
+    throw new UsageError(`--keep must be a whole number from 1 on, not ${keep}`);
+  }
+  return { name: 'backup-series', series: new BackupSeries(path), keep, schedule };
+}
+
+const UNIT_MS: Readonly<Record<string, number>> = {
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+
+function scheduleOf(values: Values): Schedule | null {
+  const { every, bind, keep } = values;
+  const port = numberOf(values, 'metrics-port');
+  if (bind !== undefined) required(port, '--bind needs --metrics-port');
+  if (port !== undefined) {
+    required(every, '--metrics-port needs --every');
+    if (!(Number.isInteger(port) && port > 0 && port < 65_536)) {
+      throw new UsageError(`--metrics-port must be from 1 to 65535, not ${port}`);
+    }
+  }
+  if (every === undefined) return null;
+  required(keep, '--every needs --keep, the number of backups to keep');
+  const [, count, unit] = /^([1-9]\d{0,4})([smhd])$/.exec(every) ?? [];
+  required(count, `--every must be a time such as 30m, 6h or 1d, not ${every}`);
+  const metrics = port === undefined ? null : { host: bind || '127.0.0.1', port };
+  return { everyMs: Number(count) * UNIT_MS[unit], metrics };
+}
+
+function readRestore({ operands }: CommandLine): ToolCommand {
+  const path = required(operands[0] || undefined, 'restore needs ADDRESS and a directory');
+  return { name: 'restore', folder: new BackupSeries(path).toRestore() };
 }
 
 function required<T>(value: T | undefined, message: string): T {

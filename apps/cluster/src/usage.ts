@@ -143,14 +143,20 @@ const COMMANDS: readonly CommandHelp[] = [
   },
   {
     name: 'backup',
-    operands: 'ADDRESS DIRECTORY',
+    operands: 'ADDRESS DIRECTORY [--keep N [--every TIME]]',
     summary: 'Saves a snapshot of each primary in a new directory.',
     example: '127.0.0.1:7000 ./backup',
+    options: `
+  --keep N                   adds a dated backup to DIRECTORY, reads it back, and keeps the
+                             newest N. ADDRESS may then be a list, such as db1,db2,db3
+  --every TIME               keeps running, and takes one every 30m, 6h, 1d or the like
+  --metrics-port PORT        serves the age of the newest one to Prometheus
+  --bind HOST                the address of that port (127.0.0.1)`,
   },
   {
     name: 'restore',
     operands: 'ADDRESS DIRECTORY [--replace-keys]',
-    summary: 'Writes a backup into an empty cluster of any shape.',
+    summary: 'Writes a backup, or the newest of a directory, into an empty cluster of any shape.',
     example: '127.0.0.1:7000 ./backup',
     options: `
   --replace-keys             also into a cluster with keys; overwrites those that the backup has`,

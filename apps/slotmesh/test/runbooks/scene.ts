@@ -71,9 +71,12 @@ async function step(title: string): Promise<void> {
 }
 
 /** Runs a block of a runbook. `variables` replaces its line of assignments. */
-async function follow(title: string, { block = 0, variables = '' } = {}): Promise<void> {
+async function follow(
+  title: string,
+  { block = 0, variables = '', page = 'deployment.md' } = {},
+): Promise<void> {
   await step(`${title} ${variables}`);
-  const lines = runbook('deployment.md', title, block);
+  const lines = runbook(page, title, block);
   const assignments = /^\w+=/.test(lines[0]) ? (lines.shift() as string) : '';
   for (const line of lines) {
     const [, name, verb] =
@@ -143,13 +146,14 @@ async function main(): Promise<void> {
   await follow('Replace a machine', { block: 1 });
 
   const backedUp = acknowledged();
-  await follow('Back up');
-  await addMachines('spare');
-  await follow('Restore');
-  const spare = new Redis({ host: 'spare', password: PASSWORD });
+  await follow('Back up', { page: 'backups.md' });
+  await addMachines('new1');
+  assert((await shell('slotmesh create new1:6379 --yes')).ok);
+  await follow('Restore', { page: 'backups.md' });
+  const spare = new Redis({ host: 'new1', password: PASSWORD });
   await expectKeys(spare, backedUp);
   spare.disconnect();
-  await network.host('spare').stop();
+  await network.host('new1').stop();
 
   await follow('Upgrade');
   let sixth = 'db5';
@@ -170,7 +174,7 @@ async function main(): Promise<void> {
     assert(await inPod(primary, key), key);
   assert(!(await isPrimary(primary)));
   await until('the former primary is ready', () => inPod(primary, 'readinessProbe'));
-  assert(!(await inPod(network.host('spare'), 'livenessProbe')));
+  assert(!(await inPod(network.host('new1'), 'livenessProbe')));
 
   await step('Read everything');
   await Promise.all(writers.map((writer) => writer.stop()));

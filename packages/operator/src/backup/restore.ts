@@ -35,7 +35,8 @@ import { type KeyCommand, KeyCommands } from './key-commands.ts';
 import { type BackupFolder, MANIFEST_FILE, readManifest, type ShardBackup } from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
 
-const POSITION_KEY = 'slotmesh:restore';
+/** Exists while a restore is unfinished. */
+export const POSITION_KEY = 'slotmesh:restore';
 /** A large value needs time to arrive, and the node is silent meanwhile. */
 const BATCH_MS_MAX = 60_000;
 
@@ -62,7 +63,7 @@ interface Backup {
 /** Reads all files first, so that a damaged one changes nothing. @throws AdminError */
 export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation> {
   const { cluster, limits } = run;
-  const backup = verify(folder);
+  const backup = verifyBackup(folder);
   const nodes = (yield* surveyWhole(cluster)).filter(isLive);
   const primaries = ownersOf(nodes);
   const isResumed = (yield* readPosition(cluster, primaries))?.backup === backup.id;
@@ -95,7 +96,8 @@ export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation>
   };
 }
 
-function verify(folder: BackupFolder): Backup {
+/** Reads every file, and checks its checksum and its number of keys. @throws AdminError `BAD_BACKUP` */
+export function verifyBackup(folder: BackupFolder): Backup {
   const bad = (problem: string) => new AdminError('BAD_BACKUP', `${folder.path} ${problem}`);
   const manifest = readManifest(folder);
   if (manifest === null) throw bad(`has no ${MANIFEST_FILE}: give a directory that 'backup' wrote`);
@@ -132,7 +134,9 @@ function requireExtensions(nodes: readonly LiveNode[], { censuses }: Backup): vo
   for (const name of censuses.flatMap(({ extensions }) => [...extensions])) {
     const lacking = nodes.find(({ report }) => !report.extensions?.includes(name));
     if (lacking !== undefined)
-      refuse(`the backup has values of ${requirementText(name)}, which ${lacking.name} lacks`);
+      refuse(
+        `the backup has values of ${requirementText(name)}, which ${lacking.name} lacks. Load that extension on all nodes`,
+      );
   }
 }
 
@@ -153,10 +157,14 @@ function* requireCapable(
     ];
     const [known, selected] = yield* cluster.exchange([{ node: primary.id, commands }]);
     if (hasExpiringFields && Array.isArray(known) && known[0] === null) {
-      refuse(`the backup has hashes whose fields expire, which ${subject} cannot hold`);
+      refuse(
+        `the backup has hashes whose fields expire, which ${subject} cannot hold. Use slotmesh, Valkey 9, or Redis 7.4 or later`,
+      );
     }
     if (database > 0 && isFailure(selected)) {
-      refuse(`the backup has keys in database ${database}, which ${subject} does not have`);
+      refuse(
+        `the backup has keys in database ${database}, which ${subject} does not have. Use a single shard, or start all nodes with cluster-databases ${database + 1} or more, which Redis lacks`,
+      );
     }
   }
 }

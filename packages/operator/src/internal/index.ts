@@ -29,7 +29,9 @@ export {
 export { decideAsBlank, found, recordsOf } from '../automation/founding.ts';
 export { type Round, Steward, type StewardOptions } from '../automation/steward.ts';
 export { type KeyCommand, KeyCommands } from '../backup/key-commands.ts';
+export { MANIFEST_FILE, readManifest } from '../backup/manifest.ts';
 export { RdbCensus } from '../backup/rdb-census.ts';
+export { POSITION_KEY, verifyBackup } from '../backup/restore.ts';
 export { SyncAnswer } from '../backup/sync-answer.ts';
 export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';

@@ -61,7 +61,9 @@ it('restores each key into its database, and refuses a cluster with too few', ()
   const source = Site.formed(3, 0, directives);
   source.ask('EVAL', inDatabase2("'SET', KEYS[1], 'two'"), '1', key);
   const folder = backupOf(source);
-  expect(() => Site.formed(1).operate({ name: 'restore', folder })).toThrow(/keys in database 2/);
+  expect(() => Site.formed(1).operate({ name: 'restore', folder })).toThrow(
+    /keys in database 2.*cluster-databases 3/,
+  );
   const target = Site.formed(2, 0, directives);
   target.operate({ name: 'restore', folder });
   expect(target.ask('EVAL', inDatabase2("'GET', KEYS[1]"), '1', key)).toBe('two');
