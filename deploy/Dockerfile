@@ -3,10 +3,11 @@
 # A new node warms up with half the CPU time of Node.js 20: see docs/internals/measurements.md.
 FROM node:26-slim
 
+# OpenShift runs the image as a random user of the group 0.
 RUN --mount=type=bind,target=/context \
     npm install --global --no-audit /context/slotmesh-*.tgz \
     && npm cache clean --force \
-    && install -d -o node -g node /var/lib/slotmesh
+    && install -d -o node -g 0 -m 775 /var/lib/slotmesh
 COPY deploy/slotmesh.conf /etc/slotmesh/
 COPY deploy/slotmesh-container /usr/local/bin/
 

@@ -24,15 +24,14 @@ x-health: &health
 
 x-node: &node
   <<: *container
-  # All nodes lose their power together, so each write is synced.
+  # Without SLOTMESH_MEMORY there is no limit, and maxmemory is 1gb.
+  mem_limit: ${SLOTMESH_MEMORY:-0}
   command: >-
     slotmesh-container start
     --slotmesh-join node1:6379,node2:6379,node3:6379
-    --slotmesh-single-shard yes --slotmesh-shards 1 --slotmesh-replicas 2
-    --slotmesh-durable yes --appendfsync always
+    --slotmesh-preset ${SLOTMESH_PRESET:-store} --slotmesh-memory-limit ${SLOTMESH_MEMORY:-1792mb}
     --slotmesh-secret-file /run/secrets/bus --cluster-sync-users yes
-    --cluster-node-timeout 3000 --repl-diskless-sync-delay 0
-    --maxmemory ${SLOTMESH_MAXMEMORY:-1gb}
+    ${SLOTMESH_MAXMEMORY:+--slotmesh-memory-limit 0 --repl-backlog-size 64mb --maxmemory} ${SLOTMESH_MAXMEMORY:-}
   working_dir: /var/lib/slotmesh
   secrets: [bus]
   # For the failover, and for the last save.
@@ -65,12 +64,25 @@ services:
     healthcheck:
       <<: *health
       test: [CMD, slotmesh-container, tool, cli, exists, health]
+  backup:
+    <<: *container
+    profiles: [backup]
+    command: >-
+      slotmesh-container tool backup node1,node2,node3 backups
+      --every ${SLOTMESH_BACKUP_EVERY:-1d} --keep ${SLOTMESH_BACKUP_KEEP:-7} --metrics-port 9121 --bind 0.0.0.0
+    environment: *environment
+    working_dir: /var/lib/slotmesh
+    secrets: [bus]
+    volumes: ["backup:/var/lib/slotmesh"]
+    depends_on: [node1, node2, node3]
+    healthcheck: { disable: true }
 
 secrets:
   bus:
     environment: SLOTMESH_SECRET
 
 volumes:
+  backup:
   node1:
   node2:
   node3:

@@ -1,4 +1,9 @@
-# Six nodes. They need the secret `slotmesh` with the key `password`; see docs/deployment.md.
+# Deprecated: use the Helm chart of docs/kubernetes.md, and move the data there with `slotmesh import` or a backup.
+#
+# Six nodes. They need the secret `slotmesh` with the key `password`, and then:
+#   kubectl exec slotmesh-0 -- slotmesh-container tool create slotmesh-{0..5}.slotmesh:6379 --replicas 1 --yes
+# Scale up before `add-node`, and down after `remove-node`. A rollout stops at a pod that has lost its volume, until you run
+# `add-node --replica` for it and `remove-node` with its former id.
 
 # Gives each pod a name that stays when its address changes.
 apiVersion: v1

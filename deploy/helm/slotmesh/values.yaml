@@ -6,6 +6,8 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
+# `store` or `cache`, fixed at the installation. Empty: a store with a maxmemory of 1gb whatever the limit, which also writes without replicas.
+preset: ""
 # There are shards * (replicas + 1) nodes. Change both with `helm upgrade`, never with `kubectl scale`.
 shards: 1
 replicas: 2
@@ -15,8 +17,8 @@ singleShard: true
 durable: true
 # A primary that is silent for this long is replaced.
 nodeTimeoutMs: 3000
-# Give nodes.resources 1.5 times this, plus 256 MiB.
-maxmemory: 1gb
+# Default with a preset: what fits into the memory limit. Otherwise give nodes.resources 1.5 times this, plus 256 MiB.
+maxmemory: ""
 # Further directives of the nodes, such as `io-threads: 2`. They become arguments, so put no secret here.
 config: {}
 
@@ -45,10 +47,14 @@ nodes:
   annotations: {}
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  extraVolumes: []
+  extraVolumeMounts: []
 
 proxy:
   count: 2
   serviceType: ClusterIP
+  serviceAnnotations: {}
   # Further settings, such as `workers: 2`.
   config: {}
   resources:
@@ -57,12 +63,39 @@ proxy:
   annotations: {}
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# See docs/backups.md.
+backup:
+  enabled: false
+  # Such as 30m, 6h or 1d, counted from midnight UTC.
+  every: 1d
+  keep: 7
+  # For keep + 1 copies of all shards. The volume outlasts `helm uninstall`.
+  storage: 16Gi
+  storageClass: ""
+  existingClaim: ""
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  annotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+  extraVolumes: []
+  extraVolumeMounts: []
+  # They find the backups in the folder `backups` of the volume `data`.
+  extraContainers: []
 
 metrics:
   # Opens /metrics on port 9121 of the nodes. The proxies always have it.
   enabled: false
   # Needs the Prometheus operator. An auth.existingSecret then also needs the key `username`, with the value `default`.
   podMonitor: false
+  # A PrometheusRule, which gets podMonitorLabels too.
+  alerts: false
   podMonitorLabels: {}
 
 disruptionBudget:
@@ -81,5 +114,13 @@ networkPolicy:
 # Runs `slotmesh scale` before an upgrade or a rollback changes the number of pods.
 scaleHook:
   enabled: true
+# Lets the image check `config` and `proxy.config` before an installation or an upgrade changes anything.
+checkHook:
+  enabled: true
+# For the pods of both hooks, such as to keep a sidecar out.
+hookAnnotations: {}
+
+# Leaves the user and the group of the pods to the platform.
+openshift: false
 
 clusterDomain: cluster.local

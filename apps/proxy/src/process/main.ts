@@ -4,7 +4,7 @@ import { CONF_FILE_BYTES_MAX, decodeText } from '@slotmesh/conf-file';
 import { errorCode, ListenError, readSmallFile } from '@slotmesh/io';
 import { RedisProxy } from '../proxy.ts';
 import { parseCommandLine } from '../settings/command-line.ts';
-import { describeSettings, SettingsError } from '../settings/settings.ts';
+import { checkSettings, describeSettings, SettingsError } from '../settings/settings.ts';
 import { WORKER_ARGUMENT } from '../workers/fork-worker.ts';
 import { WorkerError } from '../workers/worker-group.ts';
 import { runWorker } from '../workers/worker-program.ts';
@@ -23,7 +23,7 @@ Example:
 ${describeSettings()}
 FILE has the same settings, one per line, such as 'port 7777'. The command line overrides it.
 As for redis-cli, -h, -p, -s and -u name a node, and -a, --pass, --pass-file and --user the login there.
-SIGHUP loads the settings and the certificates again.
+SIGHUP loads the settings and the certificates again. --check-config only checks the settings.
 `;
 
 /** Runs the program; `args` are those after its name. */
@@ -45,7 +45,10 @@ function asksForHelp(args: readonly string[]): boolean {
 async function run(args: readonly string[]): Promise<void> {
   let proxy: RedisProxy;
   try {
-    proxy = await RedisProxy.start(parseCommandLine(args, readSettingsFile, process.env));
+    const words = args.filter((arg) => arg !== '--check-config');
+    const settings = parseCommandLine(words, readSettingsFile, process.env);
+    if (words.length < args.length) return checkSettings(settings);
+    proxy = await RedisProxy.start(settings);
   } catch (error) {
     const isExpected = [SettingsError, ListenError, WorkerError].some(
       (one) => error instanceof one,

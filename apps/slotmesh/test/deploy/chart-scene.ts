@@ -10,10 +10,11 @@ import { Network, shell, until } from '../runbooks/hosts.ts';
 import { expectKeys, Writer } from '../runbooks/writer.ts';
 import { PROBING } from './containers.ts';
 import { find, render } from './manifests.ts';
-import { Pods, PROXY, SERVICE } from './pods.ts';
+import { BACKUP, Pods, PROXY, SERVICE } from './pods.ts';
 
 const VARIANTS = {
-  default: { values: 'shards=1', acts: [replaceVolumes, crossSlots] },
+  default: { values: 'preset=store', acts: [replaceVolumes, crossSlots] },
+  restore: { values: 'preset=store,metrics.enabled=true', acts: [recover, restoreIntoNewReleases] },
   growth: { values: 'shards=1', acts: [crossSlots, grow] },
   shards: { values: 'shards=3,replicas=1', acts: [replaceVolumes, scale] },
   'shards-tls': { values: 'shards=3,replicas=1,tls.enabled=true', acts: [replaceVolumes, scale] },
@@ -34,7 +35,7 @@ const flags = [
   '--set-file',
   'auth.password=password',
   '--set',
-  `${values},proxy.config.drain-seconds=0`,
+  `${values},backup.enabled=true,proxy.config.drain-seconds=0`,
 ];
 const pods = new Pods(network, render(...flags));
 const secret = (key: string, name?: string): string =>
@@ -101,7 +102,12 @@ async function follow(title: string, block = 0): Promise<void> {
       await pods.roll([PROXY]);
     else {
       const { ok, output } = await shell(
-        line.replace(/kubectl exec (?:-i )?(\S+) --/, (_, pod) => pods.get(pod).prefix),
+        line
+          .replace(/ -it (.*)/, ' $1 --yes')
+          .replace(
+            /kubectl exec (?:-i )?(?:deploy\/slotmesh-)?(\S+) --/,
+            (_, pod) => pods.get(pod).prefix,
+          ),
       );
       assert(ok, `${line}\n${output.slice(-3000)}`);
     }
@@ -183,12 +189,50 @@ async function changePassword(): Promise<void> {
   await pods.untilReady(pods.nodes);
 }
 
+async function recover(): Promise<void> {
+  await stopWriters();
+  await Promise.all(pods.nodes.map((name) => pods.get(name).host.stop('SIGKILL')));
+  for (const name of pods.nodes.slice(1)) pods.get(name).deleteVolume();
+  await pods.start(pods.nodes);
+  await eventually(
+    'the shard is down',
+    () => assert.rejects(ask(pods.nodes[0], 'GET', 'a'), /CLUSTERDOWN/),
+    PROBING,
+  );
+  await follow('Recover');
+  await pods.untilReady([...pods.nodes, PROXY]);
+  await expectKeys(connect(), acknowledged);
+}
+
+/** Only the volume of the backups outlasts each release. */
+async function restoreIntoNewReleases(): Promise<void> {
+  await stopWriters();
+  const inDatabase1 = (call: string) =>
+    ask(SERVICE, 'EVAL', `redis.call('SELECT', 1) return redis.call(${call})`, '1', 'order');
+  await inDatabase1("'SET', KEYS[1], 'kept'");
+  await pods.start([BACKUP]);
+  const metrics = await (await fetch(`http://${BACKUP}:9121/metrics`)).text();
+  assert.match(metrics, /^slotmesh_backup_age_seconds \d{1,3}\b/m);
+  for (const shape of ['shards=1', 'shards=2,replicas=1']) {
+    for (const name of [...pods.nodes, PROXY, BACKUP]) await pods.get(name).host.stop('SIGKILL');
+    for (const name of pods.nodes) pods.get(name).deleteVolume();
+    pods.objects = render(...flags, '--set', shape);
+    await pods.start([...pods.nodes, PROXY, BACKUP]);
+    await pods.untilReady([...pods.nodes, PROXY]);
+    await follow('Restore');
+    await expectKeys(connect(), acknowledged);
+    assert.equal(await inDatabase1("'GET', KEYS[1]"), 'kept');
+  }
+  await follow('Back up', 1);
+  await pods.get(BACKUP).host.stop();
+}
+
 await network.play(async () => {
   await install();
   for (const act of acts) await act();
   await stopWriters();
   await expectKeys(connect(), acknowledged);
-  await follow('Back up');
+  await pods.start([BACKUP]);
   await ask(SERVICE, 'FLUSHALL');
   await follow('Restore');
   await expectKeys(connect(), acknowledged);

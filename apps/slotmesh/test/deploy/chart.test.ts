@@ -1,9 +1,12 @@
 // What Helm renders of the chart. scenes.test.ts runs it, and kubernetes/install-scene.ts installs it.
 
-import { existsSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { HELM } from '../../../../scripts/testing/deploy-tools.ts';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { deployed, ROOT } from '../runbooks/files.ts';
 import { containerOf, find, render } from './manifests.ts';
 
 beforeEach(({ skip }) => needProgram(HELM.name, existsSync(HELM.command), skip));
@@ -54,7 +57,87 @@ it('admits no outside pod for an empty list of peers', () => {
   });
 });
 
+/** The exit code and the output of a command of the image. */
+function inImage(args: readonly string[]): string {
+  const root = testFolder();
+  mkdirSync(`${root}/data`);
+  for (const file of ['slotmesh.conf', 'slotmesh-container'])
+    writeFileSync(`${root}/${file}`, deployed(file, { root }));
+  const PATH = `${ROOT}apps/slotmesh/bin:${process.env.PATH}`;
+  const env = { PATH, TMPDIR: root, REDISCLI_AUTH: 'a', SLOTMESH_HOSTNAME: 'localhost' };
+  const { status, output } = spawnSync('sh', args, { cwd: root, env });
+  return `exit ${status}\n${output.join('')}`;
+}
+
+const checksOf = (values: string) =>
+  find(render('--set', values), 'Job', 'slotmesh-check').spec.template.spec.containers.map(
+    ({ args }) => args,
+  );
+const memory = (size: string) =>
+  `nodes.resources.limits.memory=${size},nodes.resources.requests.memory=${size}`;
+/** As `--reuse-values` leaves a release of 0.5.0. */
+const RELEASED =
+  'preset=null,backup=null,checkHook=null,hookAnnotations=null,nodes.extraVolumes=null,nodes.extraVolumeMounts=null';
+
 it.each([
+  [memory('1Gi'), 'maxmemory 1gb,appendonly yes,appendfsync always,slotmesh-durable yes'],
+  [
+    `${RELEASED},maxmemory=4gb,durable=false`,
+    'maxmemory 4gb,repl-backlog-size 64mb,appendfsync everysec,slotmesh-durable no',
+  ],
+  ['preset=store,maxmemory=64mb,shards=3', 'repl-backlog-size 4mb,cluster-databases 16'],
+  [`preset=cache,${memory('1Gi')}`, 'maxmemory 512mb,appendonly no,maxmemory-policy allkeys-lru'],
+])('with %s, a node has %s', (values, lines) => {
+  expect(inImage(checksOf(values)[0]).split('\n')).toEqual(
+    expect.arrayContaining(lines.split(',')),
+  );
+});
+
+it('the image keeps its limits without a preset', () => {
+  const lines = inImage(['slotmesh-container', 'start', '--print-config']).split('\n');
+  expect(lines).toEqual(
+    expect.arrayContaining(['maxmemory 1gb', 'repl-backlog-size 64mb', 'appendonly yes']),
+  );
+});
+
+it('checks the settings in a hook, which needs no Secret', () => {
+  const good = checksOf('tls.enabled=true,tls.existingSecret=a').map(inImage);
+  for (const text of good) expect(text).toMatch(/^exit 0/);
+  const [node, proxy] = checksOf('config.maxmemory-policy=lru,proxy.config.worker=2').map(inImage);
+  expect(node).toMatch(/^exit 1.*maxmemory-policy/s);
+  expect(proxy).toMatch(/^exit 2.*worker/s);
+});
+
+it('leaves the user to OpenShift, and passes on volumes, annotations and priority classes', () => {
+  const more = {
+    priorityClassName: 'high',
+    annotations: { team: 'shop' },
+    extraVolumes: [{ name: 'more', emptyDir: {} }],
+    extraVolumeMounts: [{ name: 'more', mountPath: '/more' }],
+  };
+  const values = { openshift: true, nodes: more, proxy: more, backup: { ...more, enabled: true } };
+  const objects = render('--set-json', JSON.stringify(values));
+  expect(JSON.stringify(objects)).not.toMatch(/"(runAsUser|runAsGroup|fsGroup)"/);
+  const template = {
+    metadata: { annotations: more.annotations },
+    spec: {
+      priorityClassName: 'high',
+      volumes: expect.arrayContaining(more.extraVolumes),
+      containers: [{ volumeMounts: expect.arrayContaining(more.extraVolumeMounts) }],
+    },
+  };
+  expect(objects.filter(({ spec }) => spec?.replicas)).toMatchObject(
+    Array(3).fill({ spec: { template } }),
+  );
+});
+
+it.each([
+  ['replicas=101', 'replicas'],
+  [`preset=store,${memory('256Mi')}`, 'at least 384Mi'],
+  ['nodes.resources.limits.memory=1.5Gi', 'above the limit'],
+  ['preset=cache,nodes.resources=null', 'its whole machine'],
+  ['config.maxmemory=512', 'give a unit'],
+  ['proxy.extraVolumeMounts[0].name=a', 'extraVolumes has no a'],
   ['shards=0', 'shards'],
   ['replicaCount=3', 'replicaCount'],
   ['replicas=1', 'need three nodes'],

@@ -14,7 +14,8 @@ import { Container } from './containers.ts';
 interface Service {
   command: string[];
   environment: Record<string, string>;
-  healthcheck: { test: string[] };
+  healthcheck: { test?: string[] };
+  working_dir?: string;
   secrets?: { source: string; target?: string }[];
 }
 
@@ -25,7 +26,7 @@ const env: Record<string, string> = {
 };
 const json = execFileSync(
   COMPOSE.command,
-  ['-f', `${ROOT}deploy/compose.yaml`, 'config', '--format', 'json'],
+  ['-f', `${ROOT}deploy/compose.yaml`, '--profile', 'backup', 'config', '--format', 'json'],
   { env, encoding: 'utf8' },
 );
 const project: {
@@ -37,7 +38,7 @@ const project: {
 async function up(names: readonly string[]): Promise<Container[]> {
   const containers: Container[] = [];
   for (const name of names) {
-    const { command, environment, secrets = [] } = project.services[name];
+    const { command, environment, secrets = [], working_dir = '/' } = project.services[name];
     const files = secrets.map(({ source, target = source }) => [
       posix.resolve('/run/secrets', target),
       env[project.secrets[source].environment],
@@ -46,18 +47,19 @@ async function up(names: readonly string[]): Promise<Container[]> {
       await Container.create(network, name, () => ({
         args: command,
         env: environment,
+        workingDir: working_dir,
         files: Object.fromEntries(files),
       })),
     );
   }
   await Promise.all(containers.map((one) => one.start()));
   for (const one of containers.toReversed())
-    await one.untilPasses(project.services[one.host.name].healthcheck.test.slice(1));
+    await one.untilPasses(project.services[one.host.name].healthcheck.test?.slice(1) ?? ['true']);
   return containers;
 }
 
 await network.play(async () => {
-  const names = Object.keys(project.services);
+  const names = Object.keys(project.services).filter((name) => name !== 'backup');
   const containers = await up(names);
   const connect = () => new Redis({ host: 'proxy', password: PASSWORD });
   const writer = new Writer('client', connect);
@@ -80,7 +82,12 @@ await network.play(async () => {
   await Promise.all(containers.map(({ host }) => host.stop('SIGKILL')));
   const [node] = await up(names);
   await node.untilPasses(['slotmesh-container', 'tool', 'check', 'localhost:6379']);
+  const [backup] = await up(['backup']);
   const client = connect();
+  assert.deepEqual(await client.config('GET', 'maxmemory'), ['maxmemory', String(2 ** 30)]);
+  await expectKeys(connect(), writer.acknowledged);
+  await client.flushall();
+  await backup.run(['slotmesh-container', 'tool', 'restore', 'node1', 'backups', '--yes']);
   assert.equal(await client.msetnx('one', 1, 'other', 2).finally(() => client.disconnect()), 1);
   await expectKeys(connect(), writer.acknowledged);
   console.log(`found all ${writer.acknowledged.length} acknowledged writes`);

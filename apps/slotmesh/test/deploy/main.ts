@@ -15,6 +15,7 @@ import { unshareArguments } from '../runbooks/hosts.ts';
 const SCENE_MS_MAX = 900_000;
 const SCENES = [
   { name: 'default', file: 'chart-scene.ts', programs: [HELM] },
+  { name: 'restore', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'growth', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'shards', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'shards-tls', file: 'chart-scene.ts', programs: [HELM] },

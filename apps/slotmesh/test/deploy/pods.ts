@@ -9,6 +9,7 @@ import { containerOf, find, type Manifest } from './manifests.ts';
 /** The one proxy's pod. It has the name of the Service too. */
 export const PROXY = 'proxy';
 export const SERVICE = 'slotmesh.shop.svc';
+export const BACKUP = 'backup';
 const HOOK = 'hook';
 
 export class Pods {
@@ -33,8 +34,8 @@ export class Pods {
 
   #ownerOf(name: string): Manifest {
     if (name === HOOK) return find(this.objects, 'Job', 'slotmesh-upgrade');
-    return name === PROXY
-      ? find(this.objects, 'Deployment', 'slotmesh-proxy')
+    return name === PROXY || name === BACKUP
+      ? find(this.objects, 'Deployment', `slotmesh-${name}`)
       : find(this.objects, 'StatefulSet');
   }
 

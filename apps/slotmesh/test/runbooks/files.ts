@@ -11,7 +11,7 @@ export const read = (path: string): string => readFileSync(ROOT + path, 'utf8');
 export const PASSWORD = 'se"c\\r $et #1';
 
 /** The text with the paths of one host. */
-export function localized(text: string, { root }: Host): string {
+export function localized(text: string, { root }: Pick<Host, 'root'>): string {
   return text
     .replaceAll('/run/', `${root}/run/`)
     .replaceAll('/etc/slotmesh', root)
@@ -19,7 +19,7 @@ export function localized(text: string, { root }: Host): string {
 }
 
 /** A file of deploy/ with the paths of one host. */
-export function deployed(file: string, host: Host): string {
+export function deployed(file: string, host: Pick<Host, 'root'>): string {
   return localized(read(`deploy/${file}`), host);
 }
 

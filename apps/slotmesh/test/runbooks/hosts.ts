@@ -82,7 +82,7 @@ export class Host {
     this.#service = service;
     await until(`${this.name} is ready`, () => {
       assert.equal(service.exitCode, null, this.log);
-      return this.log.includes('Ready to accept connections', logged);
+      return /Ready to accept connections|The next backup is due/.test(this.log.slice(logged));
     });
   }
 

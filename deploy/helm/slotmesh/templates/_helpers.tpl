@@ -70,27 +70,57 @@ tls-ca-cert-file: /run/slotmesh/ca.crt
 tls-auth-clients: {{ .Values.tls.authClients }}
 {{- end }}
 
-{{/* What all pods share. Takes the root and the component. A proxy does not get the bus's secret. */}}
+{{/* The bytes of a quantity of Kubernetes. */}}
+{{- define "slotmesh.bytes" -}}
+{{- $unit := regexFind "[A-Za-z]*$" (toString .) -}}
+{{- $factors := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- get $factors $unit | required (printf "%v is no size of Kubernetes, such as 512Mi or 2Gi" .) | mulf (toString . | trimSuffix $unit) | int64 -}}
+{{- end }}
+
+{{/* The nodes' maxmemory in bytes. Empty if the preset chooses it. */}}
+{{- define "slotmesh.maxmemory" -}}
+{{- $given := dig "maxmemory" (.Values.maxmemory | default (empty .Values.preset | ternary "1gb" "")) .Values.config | toString -}}
+{{- with $given -}}
+{{- upper . | replace "KB" "Ki" | replace "MB" "Mi" | replace "GB" "Gi" | trimSuffix "B" | replace "K" "k" | replace "ki" "Ki" | include "slotmesh.bytes" -}}
+{{- end -}}
+{{- end }}
+
+{{/* `--reuse-values` ignores a newer values.yaml, so every value that 0.5.0 lacks may be missing. */}}
+{{- define "slotmesh.backup" -}}
+{{- $resources := fromYaml "{ requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 1Gi } }" -}}
+{{- mergeOverwrite (dict "every" "1d" "keep" 7 "storage" "16Gi" "resources" $resources) (.Values.backup | default dict) | toYaml -}}
+{{- end }}
+
+{{/* What all pods share. Takes the root and the component. A proxy does not get the bus's secret. It ends inside `volumes`. */}}
 {{- define "slotmesh.pod" -}}
 {{- $root := first . -}}
 {{- $isProxy := eq (last .) "proxy" -}}
-{{- $values := ternary $root.Values.proxy $root.Values.nodes $isProxy -}}
+{{- $values := get $root.Values (last .) | default $root.Values.nodes -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
 imagePullSecrets: {{ toJson $root.Values.image.pullSecrets }}
-nodeSelector: {{ toJson $values.nodeSelector }}
-tolerations: {{ toJson $values.tolerations }}
+nodeSelector: {{ $values.nodeSelector | default dict | toJson }}
+tolerations: {{ $values.tolerations | default list | toJson }}
+{{- with $values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 securityContext:
   runAsNonRoot: true
+  {{- if not $root.Values.openshift }}
   runAsUser: 1000
   runAsGroup: 1000
   fsGroup: 1000
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 volumes:
   - name: tmp
     emptyDir: { sizeLimit: 16Mi }
-  {{- if $root.Values.tls.enabled }}
+  {{- range ne (last .) "scale" | ternary $values.extraVolumes list }}
+  - {{ toJson . }}
+  {{- end }}
+  {{- if eq (last .) "check" }}
+  {{- else if $root.Values.tls.enabled }}
   - name: keys
     secret:
       secretName: {{ include "slotmesh.tlsSecret" $root }}
@@ -106,7 +136,9 @@ volumes:
 {{- define "slotmesh.container" -}}
 {{- $root := first . -}}
 {{- $image := $root.Values.image -}}
-{{- $hasKeys := or $root.Values.tls.enabled (ne (last .) "proxy") -}}
+{{- $values := get $root.Values (last .) | default $root.Values.nodes -}}
+{{- $isCheck := eq (last .) "check" -}}
+{{- $hasKeys := and (not $isCheck) (or $root.Values.tls.enabled (ne (last .) "proxy")) -}}
 image: "{{ required "set image.repository to the image that you have built and pushed" $image.repository }}:{{ $image.tag | default $root.Chart.Version }}"
 imagePullPolicy: {{ $image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
@@ -119,14 +151,22 @@ volumeMounts:
   {{- if $hasKeys }}
   - { name: keys, mountPath: /run/slotmesh, readOnly: true }
   {{- end }}
-  {{- if eq (last .) "node" }}
+  {{- if has (last .) (list "node" "backup") }}
   - { name: data, mountPath: /var/lib/slotmesh }
   {{- end }}
+  {{- range ne (last .) "scale" | ternary $values.extraVolumeMounts list }}
+  - {{ toJson . }}
+  {{- end }}
 env:
+  {{- if $isCheck }}
+  - { name: REDISCLI_AUTH, value: unused }
+  - { name: SLOTMESH_HOSTNAME, value: localhost }
+  {{- else }}
   - name: REDISCLI_AUTH
     valueFrom:
       secretKeyRef: { name: {{ include "slotmesh.authSecret" $root }}, key: password }
-  {{- if $root.Values.tls.enabled }}
+  {{- end }}
+  {{- if and $hasKeys $root.Values.tls.enabled }}
   - name: SLOTMESH_TOOL_FLAGS
     value: --tls --cacert /run/slotmesh/ca.crt --cert /run/slotmesh/tls.crt --key /run/slotmesh/tls.key --sni {{ include "slotmesh.host" $root }}
   {{- else if $hasKeys }}

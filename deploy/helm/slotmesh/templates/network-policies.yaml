@@ -1,6 +1,8 @@
 {{- $policy := .Values.networkPolicy }}
 {{- if $policy.enabled }}
-{{- range $component, $clients := dict "node" $policy.clusterClients "proxy" $policy.clients }}
+{{- $components := dict "node" $policy.clusterClients "proxy" $policy.clients }}
+{{- if (.Values.backup).enabled }}{{ $_ := set $components "backup" list }}{{ end }}
+{{- range $component, $clients := $components }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -11,6 +13,7 @@ spec:
     matchLabels: {{ include "slotmesh.labels" (list $ $component) }}
   policyTypes: [Ingress]
   ingress:
+    {{- if ne $component "backup" }}
     - ports: [{ port: 6379 }]
       from:
         - podSelector:
@@ -18,6 +21,7 @@ spec:
         {{- range $clients }}
         - {{ toJson . }}
         {{- end }}
+    {{- end }}
     {{- if eq $component "node" }}
     - ports: [{ port: 16379 }]
       from:

@@ -1,13 +1,26 @@
 {{- define "slotmesh.directives" -}}
+slotmesh-preset: {{ .Values.preset | default "store" }}
 slotmesh-join: {{ include "slotmesh.seeds" . }}
 slotmesh-shards: $(SLOTMESH_SHARDS)
 slotmesh-replicas: $(SLOTMESH_REPLICAS)
 slotmesh-single-shard: $(SLOTMESH_SINGLE_SHARD)
-slotmesh-durable: {{ .Values.durable }}
-appendfsync: {{ ternary "always" "everysec" .Values.durable }}
-maxmemory: {{ quote .Values.maxmemory }}
+{{- if not .Values.durable }}
+slotmesh-durable: false
+appendfsync: everysec
+{{- end }}
+{{- with include "slotmesh.maxmemory" . }}
+maxmemory: {{ quote . }}
+{{- if and (not $.Values.preset) (or (eq . "0") (gt (int64 .) 1073741824)) }}
+# As in 0.5.0. The preset's larger backlog would take room from the keys.
+repl-backlog-size: 64mb
+{{- end }}
+{{- end }}
+{{- if or (not .Values.preset) (eq (int .Values.replicas) 0) }}
+min-replicas-to-write: 0
+{{- end }}
+# Those of a single shard, so that its backup fits every shape.
+cluster-databases: {{ .Values.config.databases | default 16 }}
 cluster-node-timeout: {{ int .Values.nodeTimeoutMs }}
-repl-diskless-sync-delay: 0
 # A pod with a new volume gets the users from the cluster.
 cluster-sync-users: true
 # The nodes learn a pod's new address before the caches of DNS do.
@@ -56,6 +69,7 @@ data:
   {{- $installed := (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-shape" $name)).data }}
   {{- $mayBegin := or (not $installed) (eq (get $installed "single-shard") "yes") }}
   single-shard: {{ and .Values.singleShard (eq (int .Values.shards) 1) $mayBegin | ternary "yes" "no" | quote }}
+  preset: {{ .Values.preset | default "store" }}
   durable: {{ quote .Values.durable }}
   tls.enabled: {{ quote .Values.tls.enabled }}
 ---

@@ -23,6 +23,7 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "slotmesh.metadata" (list . "") | nindent 2 }}
+  annotations: {{ .Values.proxy.serviceAnnotations | default dict | toJson }}
 spec:
   type: {{ .Values.proxy.serviceType }}
   selector: {{ $labels }}

@@ -20,6 +20,7 @@ spec:
   template:
     metadata:
       labels: {{ include "slotmesh.labels" (list $ "scale") }}
+      annotations: {{ $.Values.hookAnnotations | default dict | toJson }}
     spec:
       {{- include "slotmesh.pod" (list $ "scale") | nindent 6 }}
       restartPolicy: Never

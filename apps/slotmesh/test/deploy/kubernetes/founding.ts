@@ -9,7 +9,7 @@ const SECONDS_MAX = 120;
 const TAKEN_OVER = [
   'slotmesh-shards',
   'slotmesh-replicas',
-  'slotmesh-durable',
+  'slotmesh-preset',
   'cluster-node-timeout',
 ];
 

@@ -9,7 +9,7 @@ import { machinesOfShards } from './founding.ts';
 type Pod = Manifest<PodSpec> & { metadata: { labels: Record<string, string> } };
 
 const PLACEMENTS = 20;
-const VOLUMES = 11;
+const VOLUMES = 12;
 const ZONE = 'topology.kubernetes.io/zone';
 const WAIT = { timeoutMs: 120_000, intervalMs: 300 };
 /** The scheduler prefers the large machine, unless the chart holds it back. */
@@ -54,7 +54,7 @@ class Release {
       'pod-security.kubernetes.io/warn': 'restricted',
     };
     await api('POST', '/api/v1/namespaces', { metadata: { name: this.#namespace, labels } });
-    await this.helm('install', CHART, ...IMAGE, ...flags);
+    await Promise.all([this.helm('install', CHART, ...IMAGE, ...flags), this.#passHook('check')]);
     await this.#placed('proxy', 2);
     await this.#placed('node', await this.size());
     const lax = { metadata: { name: 'lax' }, spec: { containers: [{ name: 'a', image: 'a' }] } };
@@ -88,12 +88,27 @@ class Release {
   async withHook(verb: string, ...args: string[]): Promise<string> {
     const size = await this.size();
     const done = this.helm(verb, ...args);
-    const [{ metadata, spec }] = await this.#placed('scale', 1);
+    if (verb === 'upgrade') await this.#passHook('check');
+    await this.#placed('scale', 1);
     assert.equal(await this.size(), size);
+    const [command] = await Promise.all([this.#passHook('scale'), done]);
+    return command;
+  }
+
+  /** As the runbook, but no claim grows here. No garbage collector runs either, so the pods stay. */
+  async enlargeVolumes(): Promise<void> {
+    const flags = [CHART, '--reuse-values', '--set', 'nodes.storage=16Gi', '--no-hooks'];
+    await assert.rejects(this.helm('upgrade', ...flags), /Enlarge the volumes/);
+    await api('DELETE', this.#set);
+    await this.helm('upgrade', ...flags);
+    assert.match(JSON.stringify(await api('GET', this.#set)), /"storage":"16Gi"/);
+  }
+
+  async #passHook(component: string): Promise<string> {
+    const [{ metadata, spec }] = await this.#placed(component, 1);
     await api('PATCH', `${this.#core}/pods/${metadata.name}/status`, {
       status: { phase: 'Succeeded' },
     });
-    await done;
     return spec.containers[0].args.join(' ');
   }
 
@@ -159,15 +174,17 @@ async function checkUpgrades(release: Release): Promise<void> {
   assert.deepEqual(await secrets(), [{ ...before[0], password: btoa('new') }, before[1]]);
   await assert.rejects(release.helm('upgrade', ...set, 'tls.enabled=false'), /is fixed/);
   await assert.rejects(release.helm('upgrade', ...set, 'singleShard=false'), /is fixed/);
+  await assert.rejects(release.helm('upgrade', ...set, 'preset=cache'), /is fixed/);
   console.log('upgrades keep the secrets, and change the number of pods only after their hook');
 }
 
 await startControlPlane();
 await addMachines();
 const [small, large] = [new Release('one-shard'), new Release('three-shards')];
-await small.install();
+await small.install('--set', 'preset=store,openshift=true,backup.enabled=true,backup.storage=8Gi');
 await large.install('--set', 'shards=3,replicas=1,tls.enabled=true,metrics.enabled=true');
 await checkUpgrades(large);
 await small.checkPlacements(1);
 await large.checkPlacements(3);
+await small.enlargeVolumes();
 process.exit(0);
