@@ -68,7 +68,7 @@ services:
     <<: *container
     profiles: [backup]
     command: >-
-      slotmesh-container tool backup node1,node2,node3 backups
+      slotmesh-container tool backup node1:6379,node2:6379,node3:6379 backups
       --every ${SLOTMESH_BACKUP_EVERY:-1d} --keep ${SLOTMESH_BACKUP_KEEP:-7} --metrics-port 9121 --bind 0.0.0.0
     environment: *environment
     working_dir: /var/lib/slotmesh

@@ -148,7 +148,7 @@ const COMMANDS: readonly CommandHelp[] = [
     example: '127.0.0.1:7000 ./backup',
     options: `
   --keep N                   adds a dated backup to DIRECTORY, reads it back, and keeps the
-                             newest N. ADDRESS may then be a list, such as db1,db2,db3
+                             newest N. ADDRESS may then be a list: db1:6379,db2:6379
   --every TIME               keeps running, and takes one every 30m, 6h, 1d or the like
   --metrics-port PORT        serves the age of the newest one to Prometheus
   --bind HOST                the address of that port (127.0.0.1)`,

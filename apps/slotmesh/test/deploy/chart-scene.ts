@@ -61,6 +61,11 @@ async function ask(host: string, command: string, ...args: string[]): Promise<st
   return String(await client.call(command, ...args).finally(() => client.disconnect()));
 }
 
+async function expectAllKeys(): Promise<void> {
+  const client = connect();
+  await expectKeys(client, acknowledged).finally(() => client.disconnect());
+}
+
 async function install(): Promise<void> {
   const startedMs = await pods.start([...pods.nodes, PROXY]);
   const writer = new Writer('proxied', connect);
@@ -201,7 +206,7 @@ async function recover(): Promise<void> {
   );
   await follow('Recover');
   await pods.untilReady([...pods.nodes, PROXY]);
-  await expectKeys(connect(), acknowledged);
+  await expectAllKeys();
 }
 
 /** Only the volume of the backups outlasts each release. */
@@ -220,7 +225,7 @@ async function restoreIntoNewReleases(): Promise<void> {
     await pods.start([...pods.nodes, PROXY, BACKUP]);
     await pods.untilReady([...pods.nodes, PROXY]);
     await follow('Restore');
-    await expectKeys(connect(), acknowledged);
+    await expectAllKeys();
     assert.equal(await inDatabase1("'GET', KEYS[1]"), 'kept');
   }
   await follow('Back up', 1);
@@ -231,10 +236,10 @@ await network.play(async () => {
   await install();
   for (const act of acts) await act();
   await stopWriters();
-  await expectKeys(connect(), acknowledged);
+  await expectAllKeys();
   await pods.start([BACKUP]);
   await ask(SERVICE, 'FLUSHALL');
   await follow('Restore');
-  await expectKeys(connect(), acknowledged);
+  await expectAllKeys();
   console.log(`found all ${acknowledged.length} acknowledged writes`);
 });

@@ -87,7 +87,7 @@ await network.play(async () => {
   assert.deepEqual(await client.config('GET', 'maxmemory'), ['maxmemory', String(2 ** 30)]);
   await expectKeys(connect(), writer.acknowledged);
   await client.flushall();
-  await backup.run(['slotmesh-container', 'tool', 'restore', 'node1', 'backups', '--yes']);
+  await backup.run(['slotmesh-container', 'tool', 'restore', 'node1:6379', 'backups', '--yes']);
   assert.equal(await client.msetnx('one', 1, 'other', 2).finally(() => client.disconnect()), 1);
   await expectKeys(connect(), writer.acknowledged);
   console.log(`found all ${writer.acknowledged.length} acknowledged writes`);
