@@ -1,9 +1,10 @@
 // `backup --every`. The directory is the only state, so a restart neither skips nor repeats a backup.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listenForSockets, StatusServer } from '@slotmesh/io';
+import { type Listener, listenForSockets, StatusServer } from '@slotmesh/io';
 import { MetricsPage } from '@slotmesh/metrics';
 import type { BackupSeries } from './backup-series.ts';
+import { UsageError } from './errors.ts';
 
 /** Also bounds how late a step of the clock is noticed. */
 const SLEEP_MS_MAX = 60_000;
@@ -23,7 +24,7 @@ interface Job {
   note(text: string): void;
 }
 
-/** Takes one backup in each interval of Unix time, until SIGINT or SIGTERM. @throws ListenError */
+/** Takes one backup in each interval of Unix time, until SIGINT or SIGTERM. @throws UsageError */
 export async function runSchedule(
   series: BackupSeries,
   { everyMs, metrics }: Schedule,
@@ -50,7 +51,12 @@ export async function runSchedule(
     notReadyReason: () => null,
     failed: (error) => job.note(`Cannot answer an HTTP request: ${error}`),
   });
-  const listener = metrics && listenForSockets(metrics, (socket) => status.accept(socket));
+  let listener: Listener | null;
+  try {
+    listener = metrics && listenForSockets(metrics, (socket) => status.accept(socket));
+  } catch (error) {
+    throw new UsageError(`--metrics-port: ${(error as Error).message}`);
+  }
   const stopping = new AbortController();
   const { signal } = stopping;
   const stop = (): void => stopping.abort();

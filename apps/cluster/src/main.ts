@@ -3,7 +3,6 @@
 import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline/promises';
 import { withLoginAdvice } from '@slotmesh/connect';
-import { ListenError } from '@slotmesh/io';
 import { type AdminCommand, AdminError, ClusterAdmin, checkHealth } from '@slotmesh/operator';
 import {
   Import,
@@ -284,7 +283,6 @@ function report(error: unknown, output: Pick<ToolOutput, 'error'>): number {
     error instanceof MigrationError ||
     error instanceof AdminError ||
     error instanceof ImportError ||
-    error instanceof ListenError ||
     error instanceof BackupDirectoryError;
   if (!isKnown) throw error;
   const open = error instanceof MigrationError ? error.openSlots : null;

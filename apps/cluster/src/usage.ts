@@ -151,7 +151,7 @@ const COMMANDS: readonly CommandHelp[] = [
                              newest N. ADDRESS may then be a list: db1:6379,db2:6379
   --every TIME               keeps running, and takes one every 30m, 6h, 1d or the like
   --metrics-port PORT        serves the age of the newest one to Prometheus
-  --bind HOST                the address of that port (127.0.0.1)`,
+  --bind IP                  the address of that port (127.0.0.1)`,
   },
   {
     name: 'restore',

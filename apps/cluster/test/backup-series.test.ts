@@ -91,6 +91,7 @@ it('repeats a scheduled backup that has failed, which then restores into the sam
       expect(await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).toMatch(pattern),
     );
   await untilMetrics(/age_seconds \d{10}.*failures [1-9]/s);
+  expect(await backUp('--every=1s', `--metrics-port=${port}`)).toMatch(/^2: .*--metrics-port/);
   await servers[0].call('DEL', 'slotmesh:restore');
   await eventually('two backups', () => expect(keyCounts()).toEqual([2, 2]));
   await untilMetrics(/age_seconds \d{1,3}\b.*keys 2\n.*failures 0/s);

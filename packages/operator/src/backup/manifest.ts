@@ -45,6 +45,7 @@ export interface Manifest {
   readonly shards: readonly ShardBackup[];
 }
 
+/** A folder with this file is a backup. */
 export const MANIFEST_FILE = 'backup.json';
 const FORMAT = 1;
 
