@@ -16,7 +16,14 @@ export interface Register {
 
 /** Messages may be lost, repeated and reordered. Each carries a chosen record, so any message spreads the news. */
 export type DurabilityMessage =
-  | { readonly kind: 'tell'; readonly chosen: ShardRecord }
+  | {
+      readonly kind: 'tell';
+      readonly chosen: ShardRecord;
+      /** Asks whether the receiver has lost the data with this id. @internal */
+      readonly soughtId?: string;
+      /** The answer, if it has. @internal */
+      readonly lostId?: string;
+    }
   /** Asks for the register, and for a promise of `term` unless that is 0. */
   | { readonly kind: 'ask'; readonly chosen: ShardRecord; readonly term: number }
   | { readonly kind: 'propose'; readonly chosen: ShardRecord; readonly record: ShardRecord }
@@ -61,7 +68,11 @@ export type DurabilityEffect =
   /** Append a mark to the stream, which replicas acknowledge at once. */
   | { readonly kind: 'mark' }
   /** The replies that wait can no longer become safe: close their connections. */
-  | { readonly kind: 'abandon' }
+  | {
+      readonly kind: 'abandon';
+      /** Only with disposable data. Also delete all keys, before the next command runs. @internal */
+      readonly dropsData?: boolean;
+    }
   /** This leader has turned the mode off: send the replies that wait. */
   | { readonly kind: 'release' }
   /** The record gives these slots to the shard that this node leads, and gossip does not: claim them. */
@@ -113,6 +124,10 @@ export interface DurabilityFacts {
   hasSameRecords?(node: string): boolean;
   /** Whether a node has failed, or has left the cluster. */
   isGone(node: string): boolean;
+  /** Whether the shard may start empty when all members have lost their data. @internal */
+  isDisposable?(): boolean;
+  /** Whether a node is silent, and one with another id has taken its place. @internal */
+  isReplaced?(node: string): boolean;
   /** Where a node runs, if that is known. Keepers are spread over machines and zones. */
   placeOf?(node: string): Place | undefined;
   /** How busy a node is with other shards, from 0 up. Of equally placed nodes, the least busy becomes a keeper, or stays one if `isKeeper`. */

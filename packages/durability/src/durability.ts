@@ -22,6 +22,7 @@ import { chooseKeepers } from './keeper-choice.ts';
 import { Lag } from './lag.ts';
 import { Leader } from './leader.ts';
 import { OPINION_MS, PROBE_MS, RETRY_MS } from './limits.ts';
+import { reportLoss } from './lost-copies.ts';
 import type { Moves } from './moves.ts';
 import { entryOf, hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
 import { Registers } from './registers.ts';
@@ -79,6 +80,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #claimedMs: Millis = Number.NEGATIVE_INFINITY;
   /** When the keepers last elected this replica. It keeps that term while it is promoted. */
   #electedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The shard for which an operator has accepted the loss of disposable data, until this node has deleted its stale keys. */
+  #staleShard: string | null = null;
   #persisted: ReadonlyMap<string, Register>;
   /** The registers, if their only unsaved changes are news of other shards. Those are saved together, at the next tick. */
   #mayWait: ReadonlyMap<string, Register> | null = null;
@@ -142,6 +145,11 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#keeper.receive(from, message);
     this.#mayWait = mayWait ? this.registers : null;
     this.#election.receive(from, message);
+    if (message.kind === 'tell') {
+      const { chosen, soughtId, lostId } = message;
+      if (soughtId) reportLoss(this.#context, from, chosen, soughtId);
+      if (lostId) this.#campaign?.lost?.note({ node: from, dataId: lostId });
+    }
     if (message.kind !== 'answer' || message.chosen.shard !== this.record?.shard) return;
     this.#election.onAnswer(message);
     this.#campaign?.onAnswer(from, message);
@@ -200,7 +208,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       for (const message of own) this.#receive(context.facts.self().node, message);
       this.#followShard();
       const followed = this.holdsReplies ? null : this.record;
-      const isVouchedFor = followed !== null && this.#campaign?.isMember(followed) === true;
+      const isVouchedFor = followed !== null && this.#campaign?.isEligible(followed) === true;
       const isBacked = this.#election.advance(followed, isVouchedFor);
       if (this.record !== null) this.#advance(this.record, isBacked);
       this.#followShard();
@@ -285,6 +293,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const wantsToLead = !this.#hasForeignSlots && (this.#isJustElected || isFree);
     const first = this.#campaign.advance(record, wantsToLead);
     if (first === null) return;
+    if (this.#startsEmpty) context.push({ kind: 'abandon', dropsData: true });
+    this.#staleShard = null;
     this.#leader = new Leader(context, first);
     this.#campaign = null;
     this.#electedMs = Number.NEGATIVE_INFINITY;
@@ -327,6 +337,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const self = facts.self();
     const replicas = facts.replicas().map((node) => ({ node, dataId: '' }));
     const { record } = this;
+    if (record !== null && facts.isDisposable?.()) this.#staleShard = shard;
     registers.learn({
       shard,
       lineage: (record ?? this.#endedRecord())?.lineage ?? shard,
@@ -456,7 +467,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const self = this.#context.facts.self();
     const accepted = this.registers.get(record.shard)?.accepted ?? record;
     const isMember =
-      this.#campaign?.isMember(record) ?? (qualifies(record, self) || qualifies(accepted, self));
+      this.#campaign?.isEligible(record) ?? (qualifies(record, self) || qualifies(accepted, self));
     if (!isMember) return 'outsider';
     return this.holdsReplies ? 'candidate' : 'member';
   }
@@ -519,7 +530,11 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   }
 
   get #isBarred(): boolean {
-    return this.#hasForeignSlots || this.role === 'outsider';
+    return this.#startsEmpty || this.#hasForeignSlots || this.role === 'outsider';
+  }
+
+  get #startsEmpty(): boolean {
+    return this.#campaign?.startsEmpty === true || this.#staleShard === this.record?.shard;
   }
 
   /** This primary is no member, and owns slots whose writes were promised by another shard. A member withholds them instead. */

@@ -5,6 +5,7 @@
 //   register   record+promisedTerm+promisedTo[+record]        the second record only if a later one was accepted
 //   message    tell=record   ask=record+term   propose=record+record   answer=register
 //              stand=record+primary+offset   back=record+primary   resign=record
+//              tell=record+sought+dataId   tell=record+lost+dataId        releases up to 0.5.0 read only the record
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
@@ -130,8 +131,11 @@ export function parseRegister(text: string): Register | null {
 /** A message as ASCII text. */
 export function formatMessage(message: DurabilityMessage): string {
   switch (message.kind) {
-    case 'tell':
-      return `tell=${formatRecord(message.chosen)}`;
+    case 'tell': {
+      const { chosen, soughtId, lostId } = message;
+      const copy = soughtId ? `+sought+${soughtId}` : lostId ? `+lost+${lostId}` : '';
+      return `tell=${formatRecord(chosen)}${copy}`;
+    }
     case 'ask':
       return `ask=${formatRecord(message.chosen)}+${message.term}`;
     case 'propose':
@@ -159,6 +163,10 @@ export function parseMessage(text: string): DurabilityMessage | null {
   const [first, second = '', third = ''] = body.split('+', 3);
   const chosen = parseRecord(first);
   if (chosen === null) return null;
+  if (kind === 'tell' && IS_NAME.test(third)) {
+    if (second === 'sought') return { kind, chosen, soughtId: third };
+    if (second === 'lost') return { kind, chosen, lostId: third };
+  }
   if (kind === 'tell' || kind === 'resign') return { kind, chosen };
   if (kind === 'back') return IS_NAME.test(second) ? { kind, chosen, primary: second } : null;
   if (kind === 'stand') {

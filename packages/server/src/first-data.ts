@@ -45,6 +45,12 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
     }
     done(error);
   };
+  if (config.isOn('slotmesh-disposable')) {
+    // Any file is older than the last write, so it could bring overwritten values back.
+    parts.log.notice('No data file is loaded, because slotmesh-disposable is yes');
+    begin(null, null);
+    return;
+  }
   if (!config.isOn('appendonly')) {
     warnOfUnusedFiles(parts);
     persistence.loadAtStart(isReplica, begin);

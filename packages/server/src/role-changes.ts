@@ -67,6 +67,15 @@ export class RoleChanges {
     this.#lostSlots.saveDisplaced(isCopy);
   }
 
+  /** Deletes all keys, and begins a history that no other copy shares. */
+  emptyData(): void {
+    const { replication, processor } = this.#parts.server;
+    this.#parts.watcher?.deleting('all');
+    processor.dataset.discard();
+    // Replicas with the old data must not continue from here.
+    replication.position.emptied();
+  }
+
   carryOut(effect: RoleEffect): void {
     const { replication, processor, clocks, config, exports, keyspace } = this.#parts.server;
     switch (effect.kind) {
@@ -101,10 +110,7 @@ export class RoleChanges {
             if (!isKept) this.#parts.server.lostWrites.dropped('A reset');
           });
         }
-        this.#parts.watcher?.deleting('all');
-        processor.dataset.discard();
-        // Replicas with the old data must not continue from here.
-        replication.position.emptied();
+        this.emptyData();
         break;
       default:
         unreachable(effect);

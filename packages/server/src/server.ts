@@ -17,6 +17,7 @@ import { printConfig } from './config/print.ts';
 import type { DirectiveName } from './config/table/names.ts';
 import { checkJoinSettings } from './features/automation/settings.ts';
 import { checkSyncSettings } from './features/definitions/settings.ts';
+import { checkDisposableSettings, watchDisposableSettings } from './features/durable/settings.ts';
 import { checkSentinelSettings } from './features/sentinel/settings.ts';
 import { checkSingleShardSettings } from './features/single-shard/settings.ts';
 import { loadFirstData } from './first-data.ts';
@@ -103,6 +104,7 @@ export class Server implements ServerParts {
   constructor(given: ServerOptions) {
     const options = readOptions(SERVER_RULES, given);
     const { host, config, log, instruments = {} } = options;
+    watchDisposableSettings(config);
     this.#options = options;
     this.#host = host;
     this.#log = log;
@@ -518,6 +520,7 @@ export class Server implements ServerParts {
 
 function checkClusterSettings(config: Config): void {
   checkJoinSettings(config);
+  checkDisposableSettings(config);
   checkSingleShardSettings(config);
   checkSentinelSettings(config);
 }

@@ -15,7 +15,7 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
     'slotmesh-join slotmesh-shards slotmesh-replicas slotmesh-durable slotmesh-join-patience',
   'They only choose the defaults of other directives.': 'slotmesh-preset slotmesh-memory-limit',
   'The world has no such source.': 'slotmesh-password-file slotmesh-password-env',
-  'Only a cache may lose its data.': 'slotmesh-disposable',
+  'Only a cache may lose its data.': 'slotmesh-disposable slotmesh-durable-eviction',
   'The runs with `import` set the port, and their clients expect the defaults of the others.':
     'slotmesh-sentinel-port slotmesh-sentinel-name slotmesh-sentinel-announce-port slotmesh-sentinel-tls',
   'Rule W1 reads the files that a bound would remove.': 'slotmesh-lost-writes-max-size',

@@ -116,7 +116,7 @@ export class Dataset implements ElementExpiry {
   /** Evicts keys if data take more than `maxmemory`, without a command that needs room; true if there is more to do. */
   evictKeys(): boolean {
     const { availability, keyspace, ports } = this.#server;
-    if (!this.limitsMemory || !availability.mayEvict || availability.isBusy) return false;
+    if (!this.limitsMemory || !availability.mayEvict) return false;
     const evicted = keyspace.evictedCount;
     keyspace.ensureRoom(ports.clock.wallMs());
     return keyspace.evictedCount !== evicted;

@@ -32,6 +32,8 @@ export interface DurablePort {
   readonly holdsReplies: boolean;
   /** Its replies cannot become safe for now, so commands on data are refused. */
   readonly isDown: boolean;
+  /** It serves no client, and its copy may yet be compared with others, so it must not evict. @internal */
+  readonly keepsKeys?: boolean;
   /** Why replies wait, as a sentence without a full stop. */
   readonly stallReason: string;
   /** Returns why the order is refused, without an error code; null if it is taken. */

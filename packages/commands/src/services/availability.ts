@@ -168,6 +168,8 @@ export class Availability {
   /** Whether keys are evicted if memory is short. A replica may leave that to its primary, and a paused server evicts none. */
   get mayEvict(): boolean {
     if (this.isReplica && this.#server.settings.replicaIgnoresLimit) return false;
+    // A paused script must find its keys as it has left them.
+    if (this.isBusy || this.#server.durableReplies?.keepsKeys) return false;
     return this.#server.pause.mode === null && this.replaySession === null;
   }
 }

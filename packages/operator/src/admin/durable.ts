@@ -96,10 +96,16 @@ function* ableNodes(cluster: ClusterAccess, all: readonly SurveyedNode[]): Clust
 }
 
 function requireSettings({ name, report: { info, settings } }: LiveNode): void {
+  const mayEvict = ['slotmesh-durable-eviction', 'slotmesh-disposable'].some(
+    (directive) => settings?.get(directive) === 'yes',
+  );
   for (const [directive, needed] of REQUIRED_SETTINGS) {
+    const isPolicy = directive === 'maxmemory-policy';
+    if (isPolicy && mayEvict) continue;
+    const remedy = isPolicy ? ', or slotmesh-durable-eviction yes' : '';
     const value = settings?.get(directive) ?? info.get(directive.replaceAll('-', '_')) ?? needed;
     if (value !== needed)
-      refuse(`${name} has ${directive} ${value}, and durable writes need ${needed}`);
+      refuse(`${name} has ${directive} ${value}, and durable writes need ${needed}${remedy}`);
   }
   const error = info.get('cluster_config_save_error');
   if (error) refuse(`${name} cannot save nodes.conf: ${error}`);

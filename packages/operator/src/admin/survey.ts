@@ -116,6 +116,7 @@ export function isSingleShard({ report }: SurveyedNode): boolean {
 const SETTINGS = [
   ...['min-replicas-to-write', 'min-replicas-max-lag', 'cluster-replica-no-failover'],
   ...['maxmemory-policy', 'replica-read-only', 'replica-ignore-maxmemory', 'import-mode'],
+  ...['slotmesh-durable-eviction', 'slotmesh-disposable'],
 ];
 
 /** Whether the node has a part of the data of `slotmesh import`, and refuses clients until its cut-over. */

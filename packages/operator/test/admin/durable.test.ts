@@ -43,6 +43,13 @@ it('switches no shard if one of them cannot keep the promise', () => {
   expect(() => Site.formed(1, 1).operate(ON)).toThrow('durable writes need 3 nodes');
 });
 
+it('switches a shard that evicts, if its nodes allow that', () => {
+  const directives = { 'maxmemory-policy': 'allkeys-lru', 'slotmesh-durable-eviction': 'yes' };
+  const site = Site.formed(1, 2, directives);
+  site.operate(ON);
+  expect(modeOf(site, 0)).toBe('on');
+});
+
 it('switches no shard if a node runs a release without the mode', () => {
   const site = Site.formed(3, 1);
   site.answer = ({ address, command }) =>

@@ -28,6 +28,7 @@ export function presetDefaults(given: Given, limitBytes: number): Defaults {
     // Beside an append-only file, RDB files would only take space.
     ...(given('appendonly') !== 'no' && { save: '' }),
     ...(isCluster && name === 'cache' && { 'slotmesh-disposable': 'yes' }),
+    ...(isCluster && { 'slotmesh-durable-eviction': 'yes' }),
     'cluster-node-timeout': '3000',
     'repl-diskless-sync-delay': '0',
     ...(joins && shapeDefaults(name, given)),

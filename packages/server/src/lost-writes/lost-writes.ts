@@ -201,6 +201,10 @@ export class LostWrites implements LostWritesPort {
 
   *#keep(given: GivenUp): Steps {
     const { host, config, persistence, processor } = this.#parts;
+    if (config.isOn('slotmesh-disposable')) {
+      this.#parts.watcher?.lostWritesCounted?.(given);
+      return;
+    }
     const { forkOffset } = given;
     const position = `${given.offset}-${given.historyId.slice(0, 8)}`;
     const covers = (known: Covered): boolean =>

@@ -32,6 +32,10 @@ export class DurableReplies {
     return this.#port.isDown;
   }
 
+  get keepsKeys(): boolean {
+    return this.#port.keepsKeys === true;
+  }
+
   showsData(command: Command): boolean {
     return this.#showsData[command.id] === 1;
   }

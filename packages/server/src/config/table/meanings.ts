@@ -302,6 +302,8 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'The number of shards with which blank nodes found a cluster. With 0 they only join one.',
     'slotmesh-replicas': 'The number of replicas of each of those shards.',
     'slotmesh-durable': 'That cluster starts with [durable writes](durable-writes.md).',
+    'slotmesh-durable-eviction':
+      'Allows [every eviction policy](durable-writes.md#eviction) with durable writes.',
     'slotmesh-single-shard':
       'A primary with all slots turns [the single-shard mode](single-shard.md) on, unless an operator has switched it before.',
     'slotmesh-join-patience':

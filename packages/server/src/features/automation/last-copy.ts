@@ -9,6 +9,7 @@ export function protectLastCopy(
   { cluster, server, log }: AutomationParts,
   request: ShutdownRequest,
 ): ShutdownRequest {
+  if (server.config.isOn('slotmesh-disposable')) return request;
   const { topology } = cluster;
   const { self } = topology;
   const primary = topology.isReplica(self) ? topology.primaryOf(self) : self;

@@ -326,6 +326,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
         break;
       case 'abandon':
         this.waits.abandon();
+        if (effect.dropsData) this.#startEmpty();
         break;
       case 'release':
         this.waits.releaseAll();
@@ -349,6 +350,17 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
       default:
         unreachable(effect);
     }
+  }
+
+  #startEmpty(): void {
+    const { cluster, server, roles, log } = this.#parts;
+    log.warning('Durable writes: no member has the data any more, so this cache starts empty');
+    // A former leader may still have replicas, which are as stale as its own keys.
+    for (const session of [...server.processor.clients]) {
+      if (server.replication.isReplicaConnection(session)) session.transport.close();
+    }
+    roles.emptyData();
+    cluster.copies?.trust();
   }
 
   /** Brings the other parts of the server in line with the state of the rules. */
@@ -392,6 +404,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   get acknowledges(): Acknowledges {
     return this.#identity.acknowledges;
+  }
+
+  get keepsKeys(): boolean {
+    return this.isDown || this.#parts.cluster.core.withholdsData;
   }
 
   get safeOffset(): number {

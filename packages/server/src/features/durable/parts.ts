@@ -40,5 +40,8 @@ export interface DurableParts {
   readonly log: Log;
   readonly barrier: ReplyBarrier;
   readonly appendOnly: AppendOnly;
-  readonly roles: { slotsLost(slots: readonly number[], deleteKeys: boolean): void };
+  readonly roles: {
+    slotsLost(slots: readonly number[], deleteKeys: boolean): void;
+    emptyData(): void;
+  };
 }

@@ -187,6 +187,27 @@ export class ShardFacts implements DurabilityFacts {
     return topology.isPfail(node) && topology.census.reachableVoters < topology.census.majority;
   }
 
+  isDisposable(): boolean {
+    return this.#parts.server.config.isOn('slotmesh-disposable');
+  }
+
+  /** Another node answers at its address. Or a blank node alone shares its host name and port, as a pod does that has lost its volume. */
+  isReplaced(id: string): boolean {
+    const { topology } = this.#parts.cluster;
+    const node = topology.find(id);
+    if (node === NO_NODE || !this.#isFailing(node) || topology.pingSentMs(node) === 0) return false;
+    if (topology.hasStatus(node, StatusBit.noAddress)) return true;
+    const { hostname } = topology.labelsOf(node);
+    const namesakes = [...topology.nodes()].filter(
+      (other) =>
+        !this.#isFailing(other) &&
+        topology.labelsOf(other).hostname === hostname &&
+        topology.addressOf(other).busPort === topology.addressOf(node).busPort,
+    );
+    if (hostname === '' || namesakes.length !== 1) return false;
+    return topology.isPrimary(namesakes[0]) && !topology.isVoter(namesakes[0]);
+  }
+
   placeOf(id: string): Place | undefined {
     return this.#places.get(id);
   }

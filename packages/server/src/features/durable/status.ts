@@ -36,6 +36,10 @@ export function stallOf(shard: ShardState, config: Config): [cause: string, reas
   const { stall, role } = shard.machine;
   const trouble = shard.disk.trouble ?? (shard.acknowledges === 'nothing' ? UNSAVED_ID : null);
   if (stall?.cause !== 'not-member' && trouble !== null) return ['disk', trouble];
+  if (stall?.cause === 'not-member' && config.isOn('slotmesh-disposable')) {
+    const reason = `The data were last on ${stall.nodes}. This cache starts empty when all of them are back without the data, or after 'slotmesh recover'`;
+    return [stall.cause, reason];
+  }
   if (stall !== null) return [stall.cause, CAUSES[stall.cause](stall.nodes.join(','))];
   if (role !== 'outsider') return ['none', ''];
   const setting = brokenSetting(config);

@@ -1,0 +1,54 @@
+// A cache that runs with `--join`, after it has lost all its data.
+
+import { expect, it } from 'vitest';
+import type { Site } from '../admin/site.ts';
+import { awaitReady, flags, joined, machines, primaries, running, until } from './joined.ts';
+
+const CACHE = { 'slotmesh-preset': 'cache' };
+
+function awaitMiss(site: Site): void {
+  until(site, () => running(site).some((node) => site.servers.call(node, 'GET', 'b') === null));
+}
+
+function fill(site: Site): void {
+  until(site, () =>
+    running(site).some((node) => site.servers.call(node, 'SET', 'b', '1') === 'OK'),
+  );
+}
+
+it('saves no last copy, and serves again after a stop of all nodes', () => {
+  const site = joined(1, 2, CACHE);
+  const { nodes } = site.servers;
+  fill(site);
+  for (const node of nodes.keys()) site.servers.connect(node).send(['SHUTDOWN'], () => undefined);
+  until(site, () => nodes.every(({ isRunning }) => !isRunning));
+  site.start(0, 1, 2);
+  awaitMiss(site);
+  awaitReady(site, 0, 1, 2);
+  const files = nodes.flatMap(({ disk }) => [...disk.files.keys()]);
+  expect(files.filter((name) => !name.includes('nodes.conf'))).toEqual([]);
+});
+
+it('serves again when a member returns blank, under its host name and at another address', () => {
+  const site = machines(4, flags(1, 2, CACHE));
+  for (const [i, node] of site.servers.nodes.entries())
+    node.configure({ 'cluster-announce-hostname': `pod-${i % 3}` });
+  site.start(0, 1, 2);
+  awaitReady(site, 0, 1, 2);
+  fill(site);
+  site.kill(0, 1, 2);
+  site.start(1, 2, 3);
+  awaitMiss(site);
+  awaitReady(site, 1, 2, 3);
+});
+
+it("serves again after 'recover' if the primary never returns", () => {
+  const site = joined(1, 2, CACHE);
+  const others = [0, 1, 2].filter((node) => !primaries(site).includes(node));
+  fill(site);
+  site.kill(0, 1, 2);
+  site.start(...others);
+  site.servers.advance(5000);
+  site.operate({ name: 'recover' }, { seeds: others.map((node) => site.address(node)) });
+  awaitMiss(site);
+});
