@@ -11,6 +11,8 @@ import { drawBelow } from './slot-index/slot-index.ts';
 const POOL_SIZE = 16;
 /** More samples are drawn in several batches. */
 const BATCH_SAMPLES = 8;
+/** More samples choose no better, and the greatest `maxmemory-samples` would stall the server for minutes. */
+const SAMPLES_MAX = 1024;
 /** Keys that one call evicts at most: about a millisecond, and twenty times that until the code is compiled. */
 const EVICTED_PER_CALL = 128;
 /** Bytes that one call evicts at most. An open snapshot writes each key before it is evicted. */
@@ -63,7 +65,8 @@ export class Evictor {
     this.#pool = [];
   }
 
-  #evictOne({ policy, samples }: MemoryLimit): boolean {
+  #evictOne({ policy, samples: wanted }: MemoryLimit): boolean {
+    const samples = Math.min(wanted, SAMPLES_MAX);
     switch (policy) {
       case 'noeviction':
         return false;

@@ -59,7 +59,7 @@ describe('eviction with durable writes', () => {
   it('answers no miss before the members have the eviction', () => {
     const cluster = newCache();
     cluster.isolate(0);
-    cluster.ask(0, 'CONFIG SET maxmemory 1');
+    cluster.ask(0, 'CONFIG SET maxmemory 1 maxmemory-samples 2147483647');
     const reads = ['GET b', 'DBSIZE', "EVAL return(redis.call('GET','b')) 1 b"];
     const replies = reads.map((read) => cluster.send(0, read));
     cluster.until(() => replies.flat().length === reads.length);
@@ -79,16 +79,17 @@ describe('eviction with durable writes', () => {
 
   it('evicts nothing for other clients in the middle of a slow script', () => {
     const cluster = newCache();
-    const { keyspace } = cluster.nodes[0].server;
+    const { keyspace, processor } = cluster.nodes[0].server;
     cluster.ask(0, `CONFIG SET busy-reply-threshold 5 maxmemory ${keyspace.usedBytes + 1e6}`);
     const script = `redis.call('SETRANGE', 'b', 2e6, 'x')
-      for i = 1, 20 do redis.log(redis.LOG_WARNING, 'work') for j = 1, 110000 do end end
+      for i = 1, 500 do redis.call('PING') redis.log(redis.LOG_WARNING, 'work') end
       return redis.call('STRLEN', 'b')`;
     const other = cluster.connect(0);
     let [length, pong]: unknown[] = [];
     cluster.connect(0).send(['EVAL', script, '1', 'b'], (reply) => {
       length = reply;
     });
+    while (!processor.isBusy && length === undefined) cluster.time.step();
     other.send(['PING'], (reply) => {
       pong = reply;
     });
