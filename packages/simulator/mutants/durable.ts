@@ -8,7 +8,7 @@ const SERVER = 'server/src/features/durable';
 const REPLIES = 'commands/src/services/propagation/durable-replies.ts';
 
 /** Runs with these faults alone, each about every two seconds. The first shard has two replicas. */
-function runs(...names: string[]): Partial<SimulationOptions> {
+export function runs(...names: string[]): Partial<SimulationOptions> {
   const faults = names.map((name) => ({ name, everyMs: 2000, options: {} }));
   const operators = { actions: [], everyMs: 1000, stepMs: 1, interruption: 0 };
   return { judge: 'durable', nodes: 5, voters: 3, beyond: [], faults, operators };

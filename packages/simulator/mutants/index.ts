@@ -2,6 +2,7 @@
 
 import { APPEND_ONLY } from './append-only.ts';
 import { AUTOMATION } from './automation.ts';
+import { CACHE } from './cache.ts';
 import { CLIENTS } from './clients.ts';
 import { CLONES } from './clones.ts';
 import { COLLECTIONS } from './collections.ts';
@@ -46,6 +47,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...APPEND_ONLY,
   ...DEFINITIONS,
   ...DURABLE,
+  ...CACHE,
   ...TOOL,
   ...AUTOMATION,
   ...IMPORT,

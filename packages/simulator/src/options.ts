@@ -101,6 +101,8 @@ export interface SimulationOptions {
   readonly durable?: boolean;
   /** The cluster is a single shard, and clients cross slots. By default in half of the configured runs of the judge `durable` with one shard. */
   readonly singleShard?: boolean;
+  /** The shards of the judge `durable` evict keys, and their data are disposable. No seed draws it. */
+  readonly cache?: boolean;
   /** The seed draws directives, limits and settings of the proxy, and the run ends with a restart: docs/configuration.md. */
   readonly configured?: boolean;
   /** The applications of the judge `clients` also use JSON and Bloom filters. By default they do in a quarter of the configured runs. */
@@ -152,6 +154,7 @@ export const OPTION_RULES: OptionRules<SimulationOptions> = {
   secret: option.flag,
   durable: option.flag,
   singleShard: option.flag,
+  cache: option.flag,
   configured: option.flag,
   extensions: option.flag,
   directives: option.nested({}),

@@ -149,6 +149,7 @@ export interface Settings
       | 'databases'
       | 'durable'
       | 'singleShard'
+      | 'cache'
       | 'configured'
       | 'extensions'
     >
@@ -214,6 +215,7 @@ export function optionsWith(
   if (given.durable !== undefined && !isDurable) {
     throw new SettingsError("only the judge 'durable' turns durable writes on or off");
   }
+  if (given.cache && !isDurable) throw new SettingsError("a cache needs the judge 'durable'");
   if (given.singleShard && !(isDurable && drawn.voters === 1)) {
     throw new SettingsError("a single shard needs the judge 'durable', and one voter");
   }

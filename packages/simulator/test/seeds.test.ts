@@ -63,6 +63,7 @@ const JUDGED_BY_CLIENTS = [
 ];
 const JUDGED_BY_DISKS = tasksOf(DISK_SEEDS, { judge: 'disk' });
 const DURABLE = tasksOf(DURABLE_SEEDS, { judge: 'durable' });
+const CACHES = tasksOf(2, { judge: 'durable', cache: true, nodes: 3, voters: 1 });
 const NOT_DURABLE = tasksOf(3, {
   judge: 'durable',
   durable: false,
@@ -91,6 +92,7 @@ beforeAll(async () => {
     JUDGED_BY_CLIENTS,
     JUDGED_BY_DISKS,
     DURABLE,
+    CACHES,
     NOT_DURABLE,
     JOINED,
     IMPORTED,
@@ -175,6 +177,13 @@ describe('the search', () => {
     }
     // A disk that loses nothing would pass too.
     expect(totals.lostWrites.get('unsynced')).toBeGreaterThan(0);
+  });
+
+  test('caches return no old value, and start empty by themselves', () => {
+    const totals = new Totals();
+    for (const task of CACHES) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(CACHES)).toBe('');
+    expect(totals.operations.get('empty starts')).toBeGreaterThan(0);
   });
 
   test(`${DURABLE_SEEDS} seeds with durable writes find nothing, and without them lost writes`, () => {

@@ -65,10 +65,16 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     const nowMs = Math.max(before.clocks.wallMs(), node.server.clocks.wallMs());
     const compare = (skips?: (slot: number) => boolean): Verdict =>
       changed(factsOf(before, nowMs, skips), factsOf(node.server, nowMs, skips));
-    let fault = compare();
-    const former = before.replication.role === 'replica' && asPrimary.get(node);
+    // A cache must start without any key.
+    let fault = options.cache
+      ? changed(
+          factsOf(before, nowMs, () => true),
+          factsOf(node.server, nowMs),
+        )
+      : compare();
+    const former = !options.cache && before.replication.role === 'replica' && asPrimary.get(node);
     if (fault !== null && former) fault = changed(former[0], factsOf(node.server, former[1]));
-    if (fault !== null && options.durable && isSource(node)) {
+    if (fault !== null && options.durable && !options.cache && isSource(node)) {
       fault =
         compare((slot) => !owns(node, slot)) ?? world.history.tally.excuse('Q9', 'stray-keys');
     }
@@ -91,7 +97,8 @@ function factsOf(
     ...[...AT_THE_END.keys()].map((name) => [name, config.hiddenValue(name)]),
     ...config.renamedCommands.names,
     ...config.users.list().map(({ line }) => line),
-    ...processor.libraryStore().list(),
+    // A cache has no data file. Its synchronized libraries return only when its shard serves.
+    ...(config.isOn('slotmesh-disposable') ? [] : processor.libraryStore().list()),
   ];
   for (const [database, keys] of keyspace.databases.entries()) {
     const names: Uint8Array[] = [];

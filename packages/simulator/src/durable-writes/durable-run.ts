@@ -37,6 +37,7 @@ import {
   lossOf,
   lostKeeper,
   machineOf,
+  nodesWithIds,
   primaryOf,
   replicasOf,
 } from './shards.ts';
@@ -105,8 +106,15 @@ export class DurableRun {
   }
 
   get outcomes(): Map<string, number> {
-    const { terms, records, moves } = this.#watch;
-    return new Map([...this.#traffic.outcomes, ['terms', terms], ['records', records], ...moves]);
+    const { terms, records, moves, emptyStarts } = this.#watch;
+    const starts = emptyStarts > 0 ? [['empty starts', emptyStarts] as const] : [];
+    return new Map([
+      ...this.#traffic.outcomes,
+      ['terms', terms],
+      ['records', records],
+      ...moves,
+      ...starts,
+    ]);
   }
 
   /** Turns the mode on. Without it the run claims the same promise, and shows that the checks notice the difference. */
@@ -219,13 +227,14 @@ export class DurableRun {
 
   #acknowledged(history: KeyHistory, { trace }: Operation): void {
     if (!history.isJudged) this.#world.history.tally.excuse('N1', 'waived');
-    if (trace === undefined || !history.isJudged) return;
+    if (trace === undefined || !history.isJudged || this.#world.options.cache) return;
     this.#witnesses.set(history.slot, [history, trace]);
     this.#checkMembers(history.slot);
   }
 
   #recordChanged(leader: SimNode): void {
     const world = this.#world;
+    this.#demand('N15', this.#watch.needlessWipe);
     const slots = this.#slots.filter((slot) => machineOf(leader).record?.slots.has(slot));
     for (const slot of slots) {
       this.#checkMembers(slot);
@@ -264,6 +273,13 @@ export class DurableRun {
       const left = higher.reduce((slots, one) => slots.difference(one.slots), record.slots);
       if (left.count === 0 && record.slots.count > 0 && record.move === null) continue;
       if (lossOf(world, record) === 'members') this.#demand('N6', this.#watch.needlessLoss(record));
+      // A cache needs an operator only if nodes have lost their ids.
+      const ids = [
+        ...record.members.map(({ node }) => node),
+        ...record.keepers,
+        ...record.formerKeepers,
+      ];
+      if (world.options.cache && ids.every((id) => nodesWithIds(world, [id]).length > 0)) continue;
       const loss = acceptLoss(world, record, this.#dice);
       if (loss === null) continue;
       countUp(this.#traffic.outcomes, `accepted losses of ${loss}`);

@@ -60,7 +60,7 @@ export function crash(world: RecordedWorld, nodes: readonly SimNode[], dice: Dic
   };
 }
 
-function isolate({ nodes, network }: RecordedWorld, group: readonly SimNode[]): () => void {
+export function isolate({ nodes, network }: RecordedWorld, group: readonly SimNode[]): () => void {
   const others = nodes.filter((node) => !group.includes(node));
   return holdRoutes(network, apart(group, others));
 }

@@ -130,6 +130,7 @@ export const DURABLE_RULES = {
   N12: 'While a member and a majority of its keepers work, clients are served within the stated bound, whatever stays broken',
   N13: 'The cluster tool takes no node from a serving shard that needs it as a keeper or as a replica',
   N14: 'The cluster tool founds no second cluster',
+  N15: 'A cache starts empty only when no member has its data',
 } as const;
 
 export type DurableRule = keyof typeof DURABLE_RULES;

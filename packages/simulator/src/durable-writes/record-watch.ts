@@ -11,10 +11,12 @@ import { wordsOf } from '../judge/node-calls.ts';
 import { owns } from '../tables.ts';
 import type { Observer, SimNode, WatchedCall } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
+import { needlessWipe, startsEmpty } from './cache.ts';
 import { waive } from './operators.ts';
 import {
   chosenRecord,
   chosenRecords,
+  compareRecords,
   dataIdsOf,
   describeRecord,
   machineOf,
@@ -39,6 +41,12 @@ export class RecordWatch implements Observer {
   readonly moves: Map<string, number> = new Map();
   /** By lineage: the move that a target has noted. */
   readonly #notes = new Map<string, Move | null>();
+  /** How often a cache has started empty. */
+  emptyStarts = 0;
+  /** N15, for the last of those starts. */
+  needlessWipe: Verdict = null;
+  /** By shard: the newest record that a leader of a cache has had chosen. */
+  readonly #newest = new Map<string, ShardRecord>();
   readonly #world: RecordedWorld;
   readonly #seen = new PerNode<Seen>();
   /** Data ids that have to survive a restart, with the number of times that their node had lost its files by then. */
@@ -75,10 +83,10 @@ export class RecordWatch implements Observer {
 
   stopped(node: SimNode): void {
     const { hasStoppedCleanly, fileLossCount, saveError, appendDisk } = node as SimulatedNode;
-    const { appendfsync } = this.#world.options;
+    const { appendfsync, cache } = this.#world.options;
     const hasOtherSettings = this.#reconfigured.delete(node);
     for (const id of dataIdsOf(node)) this.#lasting.delete(id);
-    if (!hasStoppedCleanly && appendfsync !== 'always') return;
+    if (cache || (!hasStoppedCleanly && appendfsync !== 'always')) return;
     // On a full disk the append-only file may lack its last offset.
     const isFull = saveError !== null || Number.isFinite(appendDisk.capacityBytes);
     // Data without a replication history cannot be recognized at the next start.
@@ -113,6 +121,14 @@ export class RecordWatch implements Observer {
     return node !== undefined && this.#lasting.get(dataId) === node.fileLossCount
       ? node
       : undefined;
+  }
+
+  #checkStart(record: ShardRecord): void {
+    const previous = this.#newest.get(record.shard) ?? record;
+    if (compareRecords(record, previous) >= 0) this.#newest.set(record.shard, record);
+    if (!startsEmpty(record, previous)) return;
+    this.emptyStarts++;
+    this.needlessWipe = needlessWipe(this.#world, previous);
   }
 
   #countMove({ lineage, move, slots }: ShardRecord): void {
@@ -155,6 +171,7 @@ export class RecordWatch implements Observer {
       if (proposal.phase === 'off') waive(world, proposal);
     }
     if (isLeading && record !== null && record !== last?.record) {
+      if (world.options.cache) this.#checkStart(record);
       world.note('chosen', describeRecord(world, record), node);
       this.records++;
       if (record.term !== last?.record?.term) this.terms++;

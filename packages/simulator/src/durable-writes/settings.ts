@@ -8,6 +8,7 @@ import type { ActorSetting, SimulationOptions } from '../options.ts';
 import { type Dice, stream } from '../random.ts';
 import type { Registry } from '../registry.ts';
 import { SECRET_FAULT_NAMES } from '../world/directives.ts';
+import { CACHE_FAULTS, cacheDirectives } from './cache.ts';
 import { DURABLE_FAULTS, MOVE_AMBUSH } from './faults.ts';
 import { HARDWARE_FAULTS } from './hardware.ts';
 import { DURABLE_INVARIANTS } from './invariants.ts';
@@ -57,6 +58,7 @@ export function withDurableRows(registry: Registry): Registry {
       VOLUME,
       CLONES,
       ...LASTING_FAULTS,
+      ...CACHE_FAULTS,
     ],
     operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS, TOOL],
     invariants: [...registry.invariants, ...DURABLE_INVARIANTS],
@@ -94,7 +96,8 @@ export function forDurable(
   });
   const moves = draw('moves');
   const lasting = draw('lasting');
-  const isLasting = given.faults === undefined && nodes > voters && lasting.chance(LASTING_CHANCE);
+  const isLasting =
+    !given.cache && given.faults === undefined && nodes > voters && lasting.chance(LASTING_CHANCE);
   const hasMoves = !isLasting && voters > 1 && nodes >= 2 * voters && moves.chance(MOVES_CHANCE);
   const chosen = [
     ...some('general faults', general, 0, 3).filter((one) => !isLasting || mayPrecede(one)),
@@ -102,9 +105,10 @@ export function forDurable(
     ...some('refusals', REFUSALS, 0, 2),
     ...some('hardware', HARDWARE_FAULTS, 0, 1),
     ...(hasMoves && moves.chance(0.7) ? [MOVE_AMBUSH] : []),
-    ...(draw('volume').chance(0.2) ? [VOLUME] : []),
-    ...(draw('clones').chance(0.15) ? [CLONES] : []),
+    ...(!given.cache && draw('volume').chance(0.2) ? [VOLUME] : []),
+    ...(!given.cache && draw('clones').chance(0.15) ? [CLONES] : []),
     ...(isLasting ? some('lasting faults', LASTING_FAULTS, 1, 3) : []),
+    ...(given.cache ? CACHE_FAULTS : []),
   ];
   const others = operators
     .map(({ name }) => name)
@@ -132,12 +136,13 @@ export function forDurable(
     'min-replicas-to-write': nodes > voters && draw('minimum').chance(0.25) ? '1' : '0',
     'slotmesh-writable-delay-ms': '0',
     ...(singleShard && { 'slotmesh-single-shard': 'yes' }),
+    ...(given.cache && cacheDirectives(draw('cache'))),
   };
   return {
     ...drawn,
     ...{ nodes, voters, start: 'files', durable: true },
     ...(singleShard && { singleShard }),
-    ...(appendfsync && { appendfsync }),
+    ...(appendfsync && !given.cache && { appendfsync }),
     // Runs with this directive have slow scripts.
     ...(draw('scripts').chance(0.15) && { busyThresholdMs: 100 }),
     ...(machines && { machines }),

@@ -14,6 +14,7 @@ import { isSamePlace, knows } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
+import { withMisses } from './cache.ts';
 import { CrossSlotRefusals } from './cross-slot-refusals.ts';
 import {
   ACROSS_SLOTS,
@@ -226,13 +227,18 @@ export class Traffic {
 
   #send(line: Line, place: Place, history: KeyHistory, operation: Operation, done?: Done): Waiting {
     const { world } = this.#parts;
-    const sending = history.sent(operation, `to ${place.host} at ${world.nowMs} ms`);
+    const { cache } = world.options;
+    const sending = history.sent(
+      cache ? withMisses(operation) : operation,
+      `to ${place.host} at ${world.nowMs} ms`,
+    );
     const waiting = { line, sending };
     const sentMs = world.nowMs;
     this.waiting.add(waiting);
     if (operation.trace !== undefined) this.#traces.set(operation.trace, [history, sending]);
     const { trace } = operation;
-    const traced = trace ? world.custody.trace(history.key, Number.parseInt(trace, 10)) : null;
+    const traced =
+      trace && !cache ? world.custody.trace(history.key, Number.parseInt(trace, 10)) : null;
     world.exchanged(null, 'sent', () => `to ${place.host}: ${describe(operation)}`);
     line.send(operation.commands, (replies) => {
       this.waiting.delete(waiting);
@@ -275,8 +281,12 @@ export class Traffic {
       return 'unknown';
     }
     const isAnnounced = Number.isFinite(sending.endedAt);
+    const isFull =
+      this.#parts.world.options.cache &&
+      reply instanceof ReplyError &&
+      /\bOOM /.test(reply.message);
     const isRefused =
-      isRefusal(reply) || (reply instanceof ReplyError && REFUSES.test(reply.message));
+      isFull || isRefusal(reply) || (reply instanceof ReplyError && REFUSES.test(reply.message));
     if (!isAnnounced && (isRefused || isExcused())) {
       history.refused(sending);
       return 'refused';
