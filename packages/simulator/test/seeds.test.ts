@@ -184,6 +184,7 @@ describe('the search', () => {
     for (const task of CACHES) totals.add(results.get(task) as RunResult);
     expect(failuresOf(CACHES)).toBe('');
     expect(totals.operations.get('empty starts')).toBeGreaterThan(0);
+    expect(totals.operations.get('evictions')).toBeGreaterThan(0);
   });
 
   test(`${DURABLE_SEEDS} seeds with durable writes find nothing, and without them lost writes`, () => {

@@ -65,6 +65,22 @@ test('a script that has written goes on in parts, and does nothing twice', () =>
   expect(replication.take()).toEqual(['MULTI', ...Array(41).fill('0 INCR n'), 'EXEC'].map(lower));
 });
 
+test('other clients evict no key while a script is paused', () => {
+  const node = slowNode();
+  const client = node.connect();
+  const limit = `${node.keyspace.usedBytes + 1_000_000}`;
+  const settings = ['maxmemory', limit, 'maxmemory-policy', 'allkeys-lru'];
+  expect(client.run('CONFIG', 'SET', ...settings)).toBe('+OK\r\n');
+  const script = `redis.call('SETRANGE', KEYS[1], 2000000, 'x')
+    for i = 1, 2000000 do end
+    return redis.call('STRLEN', KEYS[1])`;
+  expect(client.run('EVAL', script, '1', 'big')).toBe('');
+  expect(node.connect().run('GET', 'a')).toBe(BUSY);
+  runTurns(node);
+  expect(client.take()).toBe(':2000001\r\n');
+  expect(client.run('EXISTS', 'big')).toBe(':0\r\n');
+});
+
 const lower = (line: string): string => line.replace('INCR', 'incr');
 
 test('EXEC goes on after a script that was paused', () => {

@@ -76,27 +76,6 @@ describe('eviction with durable writes', () => {
     expect(`${cluster.ask(0, 'SET b new')}`).toContain('CLUSTERDOWN');
     expect(cluster.nodes[0].server.keyspace.evictedCount).toBe(0);
   });
-
-  it('evicts nothing for other clients in the middle of a slow script', () => {
-    const cluster = newCache();
-    const { keyspace, processor } = cluster.nodes[0].server;
-    cluster.ask(0, `CONFIG SET busy-reply-threshold 5 maxmemory ${keyspace.usedBytes + 1e6}`);
-    const script = `redis.call('SETRANGE', 'b', 2e6, 'x')
-      for i = 1, 500 do redis.call('PING') redis.log(redis.LOG_WARNING, 'work') end
-      return redis.call('STRLEN', 'b')`;
-    const other = cluster.connect(0);
-    let [length, pong]: unknown[] = [];
-    cluster.connect(0).send(['EVAL', script, '1', 'b'], (reply) => {
-      length = reply;
-    });
-    while (!processor.isBusy && length === undefined) cluster.time.step();
-    other.send(['PING'], (reply) => {
-      pong = reply;
-    });
-    cluster.until(() => length !== undefined);
-    expect(`${pong}`).toContain('BUSY');
-    expect(length).toBe(2_000_001);
-  });
 });
 
 describe('a cache', () => {

@@ -30,8 +30,11 @@ const SHORT_MEMORY: Fault = shardFault(
   'the nodes of a cache get a maxmemory that is a little below what they use',
   ({ dice, primary, replicas }) => {
     const nodes = [primary, ...replicas].filter(isLive) as SimulatedNode[];
-    const limit = (node: SimulatedNode, bytes: number): void =>
-      void node.server.config.set([['maxmemory', `${bytes}`]]);
+    const limit = (node: SimulatedNode, bytes: number): void => {
+      // A slow script would refuse CONFIG SET.
+      node.server.config.set([['maxmemory', `${bytes}`]]);
+      node.server.processor.readSettings();
+    };
     for (const node of nodes) {
       const { countedBytes = 0, otherBytes } = node.server.keyspace;
       limit(node, Math.max(1, countedBytes + otherBytes - dice.below(200)));

@@ -96,6 +96,10 @@ export class DurableRun {
       noted: (what, _detail, node) => {
         if (what === 'chosen' && node !== null) this.#recordChanged(node);
       },
+      stopped: (node) => {
+        const { evictedCount } = (node as SimulatedNode).server.keyspace;
+        if (evictedCount > 0) countUp(this.#traffic.outcomes, 'evictions', evictedCount);
+      },
       dataReplaced: (node, position) => {
         if (position === null) for (const slot of this.#slots) this.#checkMembers(slot, node);
       },
