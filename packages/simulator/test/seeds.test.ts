@@ -63,7 +63,13 @@ const JUDGED_BY_CLIENTS = [
 ];
 const JUDGED_BY_DISKS = tasksOf(DISK_SEEDS, { judge: 'disk' });
 const DURABLE = tasksOf(DURABLE_SEEDS, { judge: 'durable' });
-const CACHES = tasksOf(2, { judge: 'durable', cache: true, nodes: 3, voters: 1 });
+const CACHES = tasksOf(3, {
+  judge: 'durable',
+  cache: true,
+  nodes: 3,
+  voters: 1,
+  faults: ['short-memory', 'stale-survivor'],
+});
 const NOT_DURABLE = tasksOf(3, {
   judge: 'durable',
   durable: false,
