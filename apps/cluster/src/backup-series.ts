@@ -78,6 +78,13 @@ export class BackupSeries {
     const all = this.list(takenAtMs).filter(({ keys }) => keys !== null);
     // The backups of a cluster that has lost its data must not displace those that have the data.
     const kept = [all[0], ...all.filter(({ keys }) => keys).slice(0, keep)];
+    const [largest] = [...all].sort((a, b) => Number(b.keys) - Number(a.keys));
+    if (kept.every(({ keys }) => 2 * Number(keys) < Number(largest.keys))) {
+      kept.push(largest);
+      say(
+        `Kept ${largest.folder.path}: it has more than twice the keys of the newest. Delete it if no data were lost`,
+      );
+    }
     for (const { folder } of all.filter((one) => !kept.includes(one))) {
       this.#rename(folder.path, this.unfinished.path);
       this.unfinished.destroy();

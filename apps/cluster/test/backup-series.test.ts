@@ -47,6 +47,11 @@ it('keeps the newest backups and foreign entries, and lets no empty backup displ
   expect(keyCounts()).toEqual([0, 3, 2]);
   expect(readdirSync(folder).filter((name) => !name.endsWith('Z'))).toEqual(['monday']);
   expect(await run('restore', at(0), folder, '--yes')).toMatch(/^0: .*Write 3 keys/);
+  await servers[0].call('DEL', 'b');
+  await servers[0].call('DEL', 'c');
+  await backUp();
+  expect(await backUp()).toContain('more than twice the keys');
+  expect(keyCounts()).toEqual([1, 1, 3]);
 });
 
 it('removes nothing if the new backup cannot be read back', async () => {
