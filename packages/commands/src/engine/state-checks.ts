@@ -66,7 +66,7 @@ export function writeRefusal(
   if (server.importState.isActive && !isPartOfImport(command)) return IMPORTING;
   if (availability.isReadOnly) return READ_ONLY_DATA;
   if (!isReplica && (replication?.goodReplicaCount ?? 0) < settings.replicasToWrite) {
-    return NO_REPLICAS;
+    return server.durableReplies?.expectsReplicas ? null : NO_REPLICAS;
   }
   return isReplica && settings.replicaReadOnly ? READ_ONLY_REPLICA : null;
 }

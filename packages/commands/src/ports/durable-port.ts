@@ -34,6 +34,8 @@ export interface DurablePort {
   readonly isDown: boolean;
   /** It serves no client, and its copy may yet be compared with others, so it must not evict. @internal */
   readonly keepsKeys?: boolean;
+  /** It has just become the primary, and its replies wait for `min-replicas-to-write` members, so writes need no refusal. @internal */
+  readonly expectsReplicas?: boolean;
   /** Why replies wait, as a sentence without a full stop. */
   readonly stallReason: string;
   /** Returns why the order is refused, without an error code; null if it is taken. */

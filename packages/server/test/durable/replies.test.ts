@@ -186,6 +186,21 @@ describe('a primary with durable writes', () => {
     expect(cluster.ask(P, 'INCR b')).toBe(3);
   });
 
+  it('lets a write wait for the replicas of a new primary, where NOREPLICAS would fail its client', () => {
+    const cluster = new DurableCluster({ directives: { 'min-replicas-to-write': '1' } });
+    const [, ...replicas] = cluster.shard;
+    for (const node of replicas) cluster.ask(node, 'CONFIG SET masterauth wrong');
+    cluster.kill(P);
+    const successor = () => replicas.find((node) => cluster.status(node).role === 'leader');
+    cluster.until(() => successor() !== undefined);
+    const replies = cluster.send(successor()!, 'SET b 1');
+    cluster.advance(200);
+    expect(replies).toEqual([]);
+    for (const node of replicas) cluster.nodes[node].server.config.set([['masterauth', '']]);
+    cluster.until(() => replies.length === 1);
+    expect(replies).toEqual(['OK']);
+  });
+
   it('waits for min-replicas-to-write, for reads too', () => {
     const cluster = new DurableCluster({
       replicas: 1,

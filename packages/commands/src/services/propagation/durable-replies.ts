@@ -32,6 +32,10 @@ export class DurableReplies {
     return this.#port.isDown;
   }
 
+  get expectsReplicas(): boolean {
+    return this.#port.expectsReplicas === true;
+  }
+
   get keepsKeys(): boolean {
     return this.#port.keepsKeys === true;
   }

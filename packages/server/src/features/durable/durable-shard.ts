@@ -76,6 +76,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   /** This node has saved records or has looked at its links, so a link that it has not seen yet is a new one. */
   #tellsNewLinks: boolean;
   #standsAside = false;
+  /** The replicas of a new primary have until then to connect. */
+  #replicasDueMs = Number.NEGATIVE_INFINITY;
   #outdated: Duplicate | null = null;
   #isSettling = false;
   #isDue = false;
@@ -386,6 +388,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     if (isDown) log.warning(`Durable writes: this shard is down. ${this.stallReason}`);
     else if (this.isDown && holdsReplies) log.notice('Durable writes: this shard serves again');
     if (holdsReplies) server.replication.startCounting();
+    if (holdsReplies && !this.holdsReplies && record?.phase === 'on') {
+      this.#replicasDueMs =
+        this.#parts.host.time.monotonicMs() + durableOptions(server.config).downAfterMs;
+    }
     this.holdsReplies = holdsReplies;
     this.isDown = isDown;
     barrier.limitsBytes = holdsReplies;
@@ -404,6 +410,13 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   get acknowledges(): Acknowledges {
     return this.#identity.acknowledges;
+  }
+
+  get expectsReplicas(): boolean {
+    return (
+      this.machine.record?.phase === 'on' &&
+      this.#parts.host.time.monotonicMs() < this.#replicasDueMs
+    );
   }
 
   get keepsKeys(): boolean {
