@@ -132,7 +132,7 @@ async function overload(preset: string) {
   const missingAtLast = await audit();
   nodes.measure();
   if (process.env.SLOTMESH_TEST_ROUNDS)
-    console.log(`${preset}: at most ${Math.ceil(nodes.peakMiB)} MiB`);
+    process.stdout.write(`${preset}: at most ${Math.ceil(nodes.peakMiB)} MiB\n`);
   expect(nodes.peakMiB).toBeLessThan(LIMIT_MIB);
   expect(ledger.acknowledged.size - missing).toBeGreaterThan(30_000);
   return { nodes, ledger, missing, missingAtLast };
