@@ -26,6 +26,8 @@ import type { JudgeSettings, Registry } from './registry.ts';
 import type { Story } from './story.ts';
 import { ClusterWorld } from './world/cluster-world.ts';
 import type { World } from './world/contract.ts';
+import { forYear, withYearRows } from './year-runs/settings.ts';
+import { YEAR_RULES, YearRun } from './year-runs/year-run.ts';
 
 /** A kind of run: what its seed decides, which clients it has, and what must hold in the end. */
 export interface JudgeEntry {
@@ -61,7 +63,7 @@ export interface JudgedRun {
   audit(phases: Phases): Story;
 }
 
-export const JUDGES: Readonly<Record<Judge | 'join' | 'import', JudgeEntry>> = {
+export const JUDGES: Readonly<Record<Judge | 'join' | 'import' | 'year', JudgeEntry>> = {
   nodes: {
     rules: CUSTODY_RULES,
     settings: (drawn, given) => ({ ...drawn, ...given }),
@@ -99,10 +101,18 @@ export const JUDGES: Readonly<Record<Judge | 'join' | 'import', JudgeEntry>> = {
     settings: forImport,
     start: (world) => new ImportRun(withServers(world)),
   },
+  year: {
+    rules: YEAR_RULES,
+    tables: withYearRows,
+    settings: forYear,
+    drawFault: joinFault,
+    start: (world) => new YearRun(withServers(world)),
+  },
 };
 
-/** `join` and `import` are options of their own, because released programs rely on the values of `judge`. */
+/** `join`, `import` and `year` are options of their own, because released programs rely on the values of `judge`. */
 export function judgeOf(options: Partial<SimulationOptions>): JudgeEntry {
+  if (options.year) return JUDGES.year;
   if (options.import) return JUDGES.import;
   return JUDGES[options.join ? 'join' : (options.judge ?? 'nodes')];
 }

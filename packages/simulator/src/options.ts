@@ -78,6 +78,10 @@ export interface SimulationOptions {
   readonly join?: boolean;
   /** In place of a `judge`: `slotmesh import` fills the cluster from further servers, and clients ask Sentinel ports. */
   readonly import?: boolean;
+  /** In place of a `judge`: a year of rollouts, lost volumes, power failures and changes of the shape, with this preset. */
+  readonly year?: 'store' | 'cache';
+  /** The length of that year; default: 365. */
+  readonly days?: number;
   readonly nodes: number;
   /** The only node runs without cluster mode. The judge `disk` sets it. */
   readonly standalone?: boolean;
@@ -149,6 +153,8 @@ export const OPTION_RULES: OptionRules<SimulationOptions> = {
   databases: option.amount,
   join: option.flag,
   import: option.flag,
+  year: option.oneOf(['store', 'cache']),
+  days: option.amount,
   standalone: option.flag,
   codec: option.flag,
   secret: option.flag,

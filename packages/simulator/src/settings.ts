@@ -9,6 +9,7 @@ import { type Assumption, OPTION_RULES, type SimulationOptions } from './options
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
 import { SECRET_FAULT_NAMES } from './world/directives.ts';
+import { DAYS_MIN, YEAR_DAYS } from './year-runs/calendar.ts';
 
 /** How long the faulty phase of a run lasts unless told otherwise: with it, a run has about 120 s. */
 export const FAULTY_MS = 60_000;
@@ -139,6 +140,8 @@ export interface Settings
       | 'judge'
       | 'join'
       | 'import'
+      | 'year'
+      | 'days'
       | 'nodes'
       | 'voters'
       | 'faultyMs'
@@ -197,7 +200,7 @@ export function optionsWith(
   };
   // These judges make all other nodes replicas.
   const hasShards =
-    given.judge === 'disk' || given.judge === 'durable' || given.join || given.import;
+    given.judge === 'disk' || given.judge === 'durable' || given.join || given.import || given.year;
   const shards = hasShards && voters !== undefined && { voters };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster, ...shards }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
@@ -205,6 +208,7 @@ export function optionsWith(
   if (given.databases !== undefined && drawn.judge !== 'clients') {
     throw new SettingsError("only the judge 'clients' uses several databases");
   }
+  checkYear(settings, drawn);
   if (drawn.join && (drawn.judge !== undefined || drawn.configured)) {
     throw new SettingsError("'join' has a judge of its own, and draws no configuration");
   }
@@ -242,6 +246,20 @@ export function optionsWith(
     },
     workloads: clients?.map((one) => drawActor(seed, 'workload', one)) ?? drawn.workloads,
   };
+}
+
+/** The preset and the calendar decide what other settings would. */
+function checkYear(settings: Settings, { year, days }: SimulationOptions): void {
+  if (year === undefined) {
+    if (days !== undefined) throw new SettingsError("'days' needs 'year'");
+    return;
+  }
+  checkRange('days', days, DAYS_MIN, YEAR_DAYS);
+  const allowed = ['year', 'days', 'voters', 'faults', 'codec'];
+  const other = Object.entries(settings).find(
+    ([name, value]) => value !== undefined && !allowed.includes(name),
+  );
+  if (other) throw new SettingsError(`'year' and '${other[0]}' exclude each other`);
 }
 
 /** Those of these names, in the table's order. */

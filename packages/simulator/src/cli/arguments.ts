@@ -104,6 +104,7 @@ function flag(name: string, help: string, kind?: Kind, setting?: keyof Settings)
 
 const NODES = whole(1, NODES_MAX);
 const JUDGE = word('WHO', { nodes: 'nodes', clients: 'clients', disk: 'disk', durable: 'durable' });
+const PRESET = word('PRESET', { store: 'store', cache: 'cache' });
 const START = word('HOW', { meet: 'meet', files: 'files' });
 
 /** By the titles in the help. */
@@ -135,6 +136,13 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
     flag('cache', "'on': --judge durable with eviction and without data files", SWITCH, 'cache'),
     flag('join', "'on', in place of --judge: a cluster that runs itself", SWITCH, 'join'),
     flag('import', "'on', in place of --judge: imports and Sentinel clients", SWITCH, 'import'),
+    flag(
+      'year',
+      "'store' or 'cache', in place of --judge: a year with that preset",
+      PRESET,
+      'year',
+    ),
+    flag('days', 'a shorter year; 365', whole(1), 'days'),
     flag('nodes', 'nodes', NODES, 'nodes'),
     flag('voters', 'nodes that own slots', NODES, 'voters'),
     flag('databases', 'cluster-databases, for --judge clients', whole(1, 16), 'databases'),
@@ -184,6 +192,7 @@ const allBut = (...names: string[]): string[] =>
 const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   seed: ['seeds', 'minutes', 'from', 'until-failure', 'script', 'lost-writes'],
   script: allBut('script', 'export', 'mutant'),
+  year: ['shrink', 'lost-writes'],
   replay: allBut('replay', 'mutant', 'brief', 'quiet'),
   'lost-writes': ['trace', 'minutes', 'until-failure', 'shrink', 'export', 'mutant'],
 };

@@ -42,6 +42,7 @@ Examples
   ${COMMAND} --seeds 1000 --judge durable     only the runs with durable writes
   ${COMMAND} --seeds 1000 --join on           only the runs of a cluster that runs itself
   ${COMMAND} --seeds 1000 --import on         only the runs with imports and Sentinel clients
+  ${COMMAND} --seeds 20 --year store          a year of rollouts and failures
   ${COMMAND} --minutes 10 --until-failure --shrink
   ${COMMAND} --seed 7 --brief                 one run, without its messages
   ${COMMAND} --seed 7 --quiet --export run.msgpack
@@ -68,7 +69,8 @@ export function helpText(): string {
   const isOwn = (row: object): boolean => !common.has(row);
   const ofJudges = Object.entries(JUDGES).flatMap(([name, judge]) => {
     const { faults, operators, invariants } = judge.tables?.(REGISTRY) ?? REGISTRY;
-    const flag = name === 'join' || name === 'import' ? `--${name} on` : `--judge ${name}`;
+    const flag =
+      { join: '--join on', import: '--import on', year: '--year' }[name] ?? `--judge ${name}`;
     const actors = named([...faults, ...operators].filter(isOwn));
     const rules = [...Object.entries(judge.rules), ...named(invariants.filter(isOwn))];
     return [...table(`Faults and actions of ${flag}`, actors), ...table(`Rules of ${flag}`, rules)];

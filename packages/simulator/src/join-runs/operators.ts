@@ -15,7 +15,8 @@ import {
 import { isVoter } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { SimNode, World } from '../world/contract.ts';
-import { PODS_MAX, podsOf } from './pods.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import { PODS_MAX, type Pods, podsOf } from './pods.ts';
 
 const LIMITS = { replyTimeoutMs: 500, patienceMs: 4000, timeLimitMs: 12_000 } as const;
 const TOOL_HOST = '10.203.0.1';
@@ -35,6 +36,7 @@ export function runTool(
   seed: SimNode,
   command: AdminCommand,
   planned?: (plan: string) => () => void,
+  limits: Partial<typeof LIMITS> = LIMITS,
 ): string {
   const running = runningCommands(world);
   if (running.has(command.name)) return 'the last run has not ended';
@@ -53,7 +55,7 @@ export function runTool(
   });
   const note = (text: string): void => world.note('tool', `${command.name}: ${text}`);
   function* operate(): AdminTask<string> {
-    const admin = new ClusterAdmin({ ...LIMITS, seeds: [seed.place], onStep: note });
+    const admin = new ClusterAdmin({ ...limits, seeds: [seed.place], onStep: note });
     const { lines, start } = yield* admin.plan(command);
     if (start === null) return lines[0];
     if (lines.some((line) => /^Warning: .*(lost|discarded)/.test(line))) return 'it is declined';
@@ -73,6 +75,14 @@ export function runTool(
   return `at ${seed.index}`;
 }
 
+/** The pods that may stop by a plan of `scale`. */
+export function leavingPods(pods: Pods, plan: string): SimulatedNode[] {
+  const names = MAY_STOP.exec(plan)?.[1].split(', ') ?? [];
+  return pods.all.filter(({ pod, place }) =>
+    names.includes(`${pod?.directives['cluster-announce-hostname'] ?? place.host}:${place.port}`),
+  );
+}
+
 /** Adds the pods that the shape needs. Deletes the others with their volumes as soon as the command allows it. */
 function* scale(node: SimNode, { world, dice }: OperatorContext): Generator<string, void> {
   const pods = podsOf(world);
@@ -89,10 +99,7 @@ function* scale(node: SimNode, { world, dice }: OperatorContext): Generator<stri
   if (count > PODS_MAX || (!world.options.durable && shards < 3)) return;
   const outcome = runTool(world, node, { name: 'scale', shards, replicas }, (plan) => {
     while (pods.all.length < count) pods.add();
-    const names = MAY_STOP.exec(plan)?.[1].split(', ') ?? [];
-    const leaving = pods.all.filter(({ pod, place }) =>
-      names.includes(`${pod?.directives['cluster-announce-hostname'] ?? place.host}:${place.port}`),
-    );
+    const leaving = leavingPods(pods, plan);
     return () => {
       if (dice.chance(0.7)) for (const one of leaving) pods.remove(one);
     };

@@ -96,15 +96,18 @@ export class Pods {
     let number = 0;
     while (this.#numbered.has(number)) number++;
     const node = this.#world.createNode();
-    const { durable, machines } = this.#world.options;
+    const { durable, machines, year } = this.#world.options;
     const length = Math.min(LISTED_MAX, this.#founderCount);
     const listed = Array.from({ length }, (_, i) => `pod-${i}.ours`);
     this.#numbered.set(number, node);
     return this.#launch(node, `pod-${number}.ours`, {
       'slotmesh-join': this.#hasService ? 'ours' : listed.join(','),
-      'slotmesh-shards': `${this.firstShape.shards}`,
-      'slotmesh-replicas': `${this.firstShape.replicas}`,
-      'slotmesh-durable': durable ? 'yes' : 'no',
+      // In a year the preset decides these.
+      ...(!year && {
+        'slotmesh-shards': `${this.firstShape.shards}`,
+        'slotmesh-replicas': `${this.firstShape.replicas}`,
+        'slotmesh-durable': durable ? 'yes' : 'no',
+      }),
       ...(machines && { 'cluster-announce-machine': `machine-${this.#dice.below(machines)}` }),
     });
   }

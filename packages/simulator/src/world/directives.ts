@@ -94,6 +94,10 @@ export function configOf(
   config.addExtension(BOARD);
   loadConfigText(config, new TextDecoder().decode(rewritten ?? firstConfigFile(options)));
   if (rewritten !== null) return config;
+  if (options.year) {
+    const own = { port: String(port), 'protected-mode': 'no', ...options.directives };
+    return withDirectives(config, Object.entries(own));
+  }
   const { replication, operators, appendfsync, busyThresholdMs = 5000, databases = 1 } = options;
   const { saveEveryMs, shutdownTimeoutMs, machine } = replication;
   const directives: Directives = [
@@ -118,6 +122,10 @@ export function configOf(
       ...options.directives,
     }),
   ];
+  return withDirectives(config, directives);
+}
+
+function withDirectives(config: Config, directives: Directives): Config {
   for (const [name, value] of directives) {
     const directive = findDirective(name);
     if (directive === undefined) throw new RangeError(`there is no directive ${name}`);

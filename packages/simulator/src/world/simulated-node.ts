@@ -282,7 +282,7 @@ export class SimulatedNode implements SimNode {
     tell('stopped', this, end);
   }
 
-  shutDown(dice: Dice, failover = false, save: 'save' | 'nosave' = 'save'): void {
+  shutDown(dice: Dice, failover = false, save: 'save' | 'nosave' | 'default' = 'save'): void {
     if (!this.isUp || this.isPaused || this.isShuttingDown) return;
     this.isShuttingDown = true;
     const { life } = this;
