@@ -9,6 +9,7 @@ import {
   planRestore,
   type RestorePlan,
 } from '@slotmesh/aof';
+import { UNIX_START_MS } from '@slotmesh/memory-host';
 import { describe, expect, it } from 'vitest';
 import { bytesOf, chunksOf, resp, SealedFile, textOf } from '../../../aof/test/support/files.ts';
 import { appending, FOLDER, incremental, kill, MANIFEST } from '../support/appending.ts';
@@ -92,6 +93,16 @@ function withoutSeals(commands: readonly string[]): LoneServer {
   write(node, LAST, resp('SELECT 0', ...commands));
   return node;
 }
+
+it('a start removes the bytes that were cut off more than 30 days ago', () => {
+  const stopped = fromServer();
+  const [old, recent] = [31, 29].map(
+    (days) => `${LAST}.cut-9-${UNIX_START_MS - days * 86_400_000}`,
+  );
+  const kept = [recent, `${old}.mine`, `${FOLDER}/other.aof.1.incr.aof.cut-9-1`];
+  for (const path of [old, ...kept]) write(stopped, path, 'x');
+  expect(pathsOf(appending('', stopped)).filter((path) => path.includes('.cut-'))).toEqual(kept);
+});
 
 describe.each([
   ['our file', fromServer, withSeals],

@@ -72,6 +72,16 @@ export class Folder {
     });
   }
 
+  /** The files with bytes that a start has cut off before that time. */
+  cutsBefore(timeMs: number): string[] {
+    return (this.#folders.list(this.path) ?? [])
+      .map(({ name }) => name)
+      .filter(
+        (name) =>
+          name.startsWith(`${this.stem}.`) && Number(/\.cut-\d+-(\d+)$/.exec(name)?.[1]) < timeMs,
+      );
+  }
+
   nextBase(isRdb: boolean): AofFile {
     return this.#next(this.manifest.base?.sequence ?? 0, isRdb ? '.base.rdb' : '.base.aof');
   }

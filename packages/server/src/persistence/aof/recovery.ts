@@ -13,6 +13,8 @@ import { refuseNewerRdb } from './newer-rdb.ts';
 import { type Steps, waitFor } from './steps.ts';
 
 const SYNC_RETRY_MS = 1000;
+/** Each power failure may leave a file of cut bytes. An operator has this long to look at it. */
+const CUT_KEPT_DAYS = 30;
 
 export interface RecoveryParts {
   readonly host: Host;
@@ -71,6 +73,7 @@ export class Recovery {
     this.#files = yield* loader.load(files);
     yield* refuseNewerRdb(host.files, config, this.#files);
     folder.removeLeftovers(log);
+    yield* this.#removeOldCuts();
     const last = this.#last;
     const flaw = last.verdict?.flaw;
     if (!flaw) return;
@@ -87,6 +90,18 @@ export class Recovery {
     log.warning(
       `Truncating the AOF ${last.path} at offset ${last.goodBytes}: ${flaw.message}. The rest is kept in ${sidePath}`,
     );
+  }
+
+  *#removeOldCuts(): Steps {
+    const { host, log, folder } = this.#parts;
+    try {
+      for (const name of folder.cutsBefore(host.time.wallMs() - CUT_KEPT_DAYS * 86_400_000)) {
+        yield* folder.remove(name);
+        log.notice(`Removed ${name}: it is older than ${CUT_KEPT_DAYS} days`);
+      }
+    } catch (error) {
+      log.warning(`Can't remove old files in ${folder.path}: ${fileFailureText(error)}`);
+    }
   }
 
   /** Whether the files are those of a rollback. Only one start may act on that, so the mark is erased first. */
