@@ -26,6 +26,7 @@ import { SHORT_MESSAGES } from './short-messages.ts';
 import { STORAGE } from './storage.ts';
 import { STRANGERS } from './strangers.ts';
 import { TOOL } from './tool.ts';
+import { YEAR } from './year.ts';
 
 export const MUTANTS: readonly Mutant[] = [
   ...FAILURES,
@@ -50,6 +51,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CACHE,
   ...TOOL,
   ...AUTOMATION,
+  ...YEAR,
   ...IMPORT,
   ...CONFIGURATION,
   ...BESIDE_EXEMPTIONS,

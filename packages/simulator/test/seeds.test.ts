@@ -83,6 +83,8 @@ const IMPORTED = [
   ...tasksOf(IMPORT_SEEDS - 1, { import: true }),
   { seed: TWICE_EVERY, settings: { import: true }, base: {} },
 ];
+/** mutants.test.ts runs the store, with and without a planted fault. An even seed also changes the number of shards. */
+const SHORT_YEAR: SeedTask = { seed: 2, settings: { year: 'cache', days: 12 }, base: {} };
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => {
   return { seed, settings: { configured: false, ...settings }, base: {} };
 });
@@ -102,6 +104,7 @@ beforeAll(async () => {
     NOT_DURABLE,
     JOINED,
     IMPORTED,
+    [SHORT_YEAR],
     MOVED_AS_A_WHOLE,
     MOVED_KEY_BY_KEY,
     FAILED_BEFORE,
@@ -242,4 +245,18 @@ describe('the search', () => {
       expect(failuresOf([task])).toMatch(new RegExp(`^${invariant}: `));
     },
   );
+});
+
+test('a short year of a cache passes, and has each kind of incident', () => {
+  expect(failuresOf([SHORT_YEAR])).toBe('');
+  const { operations = [], simulatedMs } = results.get(SHORT_YEAR) as RunResult;
+  expect(Math.floor(simulatedMs / 86_400_000)).toBe(12);
+  expect(Object.fromEntries(operations)).toMatchObject({
+    rollout: 12,
+    'lost volume': 2,
+    'power failure': 1,
+    'change of shape': 2,
+    flood: 1,
+    missed: expect.any(Number),
+  });
 });

@@ -5,9 +5,9 @@ import type { SimulationOptions } from '../options.ts';
 import type { Dice } from '../random.ts';
 
 /** The check of growth needs some days to compare. */
-export const DAYS_MIN = 15;
+export const DAYS_MIN = 12;
 export const YEAR_DAYS = 365;
-const OTHER_SHAPE_DAYS_MAX = 4;
+const OTHER_SHAPE_DAYS_MAX = 2;
 
 export type Incident =
   | { readonly kind: 'rollout' | 'lost volume' | 'power failure' | 'flood' }

@@ -17,6 +17,7 @@ export const READY_MS_MAX = 90_000;
 const SCALE_MS_MAX = 300_000;
 
 export class Platform {
+  removedShardCount = 0;
   readonly #world: ClusterWorld;
   readonly #pods: Pods;
   readonly #dice: Dice;
@@ -73,6 +74,7 @@ export class Platform {
   /** Starts the pods that the shape needs, and deletes the others with their volumes when the command has succeeded. */
   *scale(shape: Shape): Story {
     const [world, pods] = [this.#world, this.#pods];
+    this.removedShardCount += Math.max(0, (pods.record?.shards ?? 0) - shape.shards);
     let isDone = false;
     const planned = (plan: string) => {
       while (pods.all.length < shape.shards * (shape.replicas + 1)) pods.add();

@@ -9,14 +9,13 @@ import { type Story, Timers } from '../story.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import { drawCalendar, type Incident } from './calendar.ts';
 import { Clients } from './clients.ts';
-import { Growth } from './growth.ts';
+import { Growth, surplusTombstones } from './growth.ts';
 import { Platform, READY_MS_MAX } from './platform.ts';
 
 export const YEAR_RULES: Readonly<Record<string, string>> = {
-  Y1: 'Pods stop and become ready in time, `scale` succeeds, and every key is served each evening',
+  Y1: 'Pods stop and become ready in time, `scale` succeeds, and each day ends in the wanted shape, with every key served',
   Y2: 'A key has its last acknowledged value. A cache may lack it after a flood or a power failure',
-  Y3: 'Each day the cluster reaches its wanted shape, and lists no dead node',
-  Y4: 'Files, tables, connections and memory do not grow with the days',
+  Y3: 'Files, tables, connections and memory do not grow with the days',
 };
 
 const DAY_MS = 86_400_000;
@@ -57,8 +56,9 @@ export class YearRun {
 
   *audit(): Story {
     yield* this.#clients.checkAll();
-    const verdict = this.#growth.verdict();
-    if (verdict !== null) throw new InvariantError('Y4', -1, verdict);
+    const verdict =
+      this.#growth.verdict() ?? surplusTombstones(this.#world, this.#platform.removedShardCount);
+    if (verdict !== null) throw new InvariantError('Y3', -1, verdict);
   }
 
   *#day(number: number, incidents: readonly Incident[]): Story {
@@ -112,6 +112,6 @@ export class YearRun {
   }
 
   *#rest(): Story {
-    yield { rule: 'Y3', withinMs: READY_MS_MAX, ask: () => gapToShape(this.#world) };
+    yield { rule: 'Y1', withinMs: READY_MS_MAX, ask: () => gapToShape(this.#world) };
   }
 }
