@@ -8,7 +8,7 @@ import type { ClusterWorld } from '../world/cluster-world.ts';
 import { NODES_FILE } from '../world/contract.ts';
 import { NodeProcess } from '../world/node-host.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
-import { BACKLOG_BYTES, REWRITE_BYTES_MIN } from './settings.ts';
+import { REWRITE_BYTES_MIN } from './settings.ts';
 
 interface Measure {
   readonly name: string;
@@ -19,6 +19,8 @@ interface Measure {
 
 /** A node remembers up to 16 former addresses, and its epochs get more digits. */
 const TABLE_SLACK_BYTES = 500;
+/** Buffers come and go in blocks. */
+const MEMORY_SLACK_BYTES = 64 * 1024;
 /** A start removes such a file after 30 days, and the last month has no rollouts. */
 const CUT_AGE_MS_MAX = 62 * 86_400_000;
 /** A size has grown if it stays higher for this many of the last days. */
@@ -37,7 +39,7 @@ const MEASURES: readonly Measure[] = [
     of: (node) => machineOf(node).registers.size - tombstonesOf(node).length,
   },
   { name: 'keys', of: ({ server }) => server.keyspace.databases[0].size },
-  { name: 'bytes of used_memory', slack: BACKLOG_BYTES, of: usedMemory },
+  { name: 'bytes of used_memory', slack: MEMORY_SLACK_BYTES, of: usedMemory },
   {
     name: 'connections',
     of: (node, { network }) =>

@@ -7,7 +7,7 @@ import type { Registry } from '../registry.ts';
 
 /** These limits are scaled down like the traffic, so that a node reaches them within days. */
 export const REWRITE_BYTES_MIN: number = 16 * 1024;
-export const BACKLOG_BYTES: number = 16 * 1024;
+const BACKLOG_BYTES = 16 * 1024;
 export const CACHE_BYTES: number = 4 * 1024 * 1024;
 
 /** The calendar has all other faults. */

@@ -79,9 +79,15 @@ export class YearRun {
     }
     traffic.stop();
     yield* this.#rest();
-    keepAlive(world);
+    this.#keepAlive();
     yield* clients.checkAll();
-    clients.mayMiss = false;
+  }
+
+  /** TCP keepalive ends the connections to machines that have lost their power. */
+  #keepAlive(): void {
+    const { sockets } = this.#world.network;
+    keepAlive(this.#world);
+    for (const end of [...sockets.sockets]) if (end.peer.process.isOver) sockets.break(end, [end]);
   }
 
   #play(incident: Incident): Story {
@@ -109,6 +115,9 @@ export class YearRun {
     for (const node of all) node.resume();
     yield WAKING_MS;
     yield* this.#rest();
+    // A cache evicts until the flood has expired.
+    if (this.#clients.mayMiss) yield* this.#clients.checkAll();
+    this.#clients.mayMiss = false;
   }
 
   *#rest(): Story {
