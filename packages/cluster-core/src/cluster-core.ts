@@ -44,9 +44,7 @@ import { SlotChanges } from './slot-changes.ts';
 
 /** What the machine is made of. */
 export interface ClusterCoreParts {
-  /**
-   * As it was saved, or with this node alone. The node's own row has the ports on which it listens.
-   */
+  /** As it was saved, or with this node alone. The node's own row has the ports on which it listens. */
   readonly topology: Topology;
   readonly options: ClusterOptions;
   readonly random: Random;
@@ -297,6 +295,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
    */
   get withholdsData(): boolean {
     return this.#gossip.withholdsData;
+  }
+
+  /** Whether both this replica and its primary know the replica's present address. @internal */
+  get isReachedByPrimary(): boolean {
+    return this.#gossip.isReachedByPrimary;
   }
 
   /** Whether this primary started without all its data and leaves its place to its replicas. It then {@link withholdsData}. */
@@ -582,10 +585,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#gossip.killLinks(nowMs, direction, node, effects);
   }
 
-  /**
-   * Throws an AssertionError if the tables contradict each other. A full scan, for tests and the
-   * simulator.
-   */
+  /** Throws an AssertionError if the tables contradict each other. A full scan, for tests and the simulator. */
   invariants(): void {
     checkInvariants(this.topology);
     this.#gossip.invariants();

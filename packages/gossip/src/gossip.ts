@@ -20,6 +20,7 @@ import {
   type NodeIndex,
   type Topology,
 } from '@slotmesh/topology';
+import { isReachedByPrimary } from './addresses/address.ts';
 import { plainHost } from './addresses/ip.ts';
 import { Announcer } from './addresses/own-address.ts';
 import { checkTables, describeView } from './checks.ts';
@@ -74,10 +75,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     return this.#context.options;
   }
 
-  /**
-   * The announced address and names are in the table at once. The rest takes effect at the next
-   * step.
-   */
+  /** The announced address and names are in the table at once. The rest takes effect at the next step. */
   set options(options: GossipOptions) {
     this.#context.options = gossipOptionsOf(options);
     this.#announcer.apply(this.#context);
@@ -159,6 +157,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   /** Whether {@link stepDown} or {@link compareOffsets} is in force. */
   get withholdsData(): boolean {
     return this.#context.withholdsData;
+  }
+
+  /** Whether both this replica and its primary know the replica's present address. @internal */
+  get isReachedByPrimary(): boolean {
+    return isReachedByPrimary(this.#context);
   }
 
   /** Whether {@link stepDown} is in force. */

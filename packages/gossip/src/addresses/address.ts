@@ -2,7 +2,14 @@
 // and what it does when another node answers at a known address.
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
-import { type LinkId, type NodeAddress, type NodeIndex, StatusBit } from '@slotmesh/topology';
+import {
+  type LinkId,
+  NO_LINK,
+  NO_NODE,
+  type NodeAddress,
+  type NodeIndex,
+  StatusBit,
+} from '@slotmesh/topology';
 import { noteMove } from '../messages/sightings.ts';
 import type { GossipContext } from '../state/context.ts';
 
@@ -88,6 +95,16 @@ export function loseAddress(context: GossipContext, node: NodeIndex): void {
   context.dropOutboundLink(node);
   dirty.save = true;
   context.notice({ kind: 'addressLost', id: topology.idOf(node) });
+}
+
+/** Whether its primary has opened a link to this node, and this node's own host is not a stale one from its file. */
+export function isReachedByPrimary(context: GossipContext): boolean {
+  const { topology, links, options, isOwnHostConfirmed } = context;
+  const primary = topology.primaryOf(topology.self);
+  const link = primary === NO_NODE ? NO_LINK : topology.inboundLink(primary);
+  if (link === NO_LINK) return false;
+  if (isOwnHostConfirmed || options.announce.host !== '') return true;
+  return links.localHost(link) === topology.addressOf(topology.self).host;
 }
 
 /**

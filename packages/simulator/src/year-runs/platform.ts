@@ -7,6 +7,7 @@ import { type Pods, passesProbe, podsOf } from '../join-runs/pods.ts';
 import type { Wait } from '../liveness/drill.ts';
 import type { Dice } from '../random.ts';
 import type { Story } from '../story.ts';
+import { isPrimary } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 
@@ -44,6 +45,10 @@ export class Platform {
       const ask = (): Verdict => (node.isUp ? `${node.index} does not stop at SIGTERM` : null);
       yield { rule: 'Y1', withinMs: GRACE_MS, ask };
       yield* this.#restart([node]);
+      const { topology, place, index } = node;
+      if (!isPrimary(node) && topology.addressOf(topology.self).host !== place.host) {
+        throw new InvariantError('Y1', index, `${index} is ready, and still has its old address`);
+      }
     }
   }
 
@@ -75,9 +80,10 @@ export class Platform {
   *scale(shape: Shape): Story {
     const [world, pods] = [this.#world, this.#pods];
     this.removedShardCount += Math.max(0, (pods.record?.shards ?? 0) - shape.shards);
+    const count = shape.shards * (shape.replicas + 1);
     let isDone = false;
     const planned = (plan: string) => {
-      while (pods.all.length < shape.shards * (shape.replicas + 1)) pods.add();
+      while (pods.all.length < count) pods.add();
       const leaving = leavingPods(pods, plan);
       return (): void => {
         isDone = true;
@@ -88,6 +94,8 @@ export class Platform {
     const ask = (): Verdict => (runningCommands(world).size > 0 ? "'scale' is running" : null);
     yield { rule: 'Y1', withinMs: SCALE_MS_MAX, ask };
     if (!isDone) throw new InvariantError('Y1', -1, "'scale' has failed");
+    if (pods.all.length !== count)
+      throw new InvariantError('Y1', -1, "'scale' has not named the pods that may stop");
     yield this.ready();
   }
 }

@@ -41,6 +41,8 @@ export class Automation implements ClusterFeature, SelfManagement {
   /** The record in the save of nodes.conf that is in progress. */
   #saving: ClusterRecord | null = null;
   #isRunning = false;
+  /** A primary of this process has opened a link to it, so the cluster knows its present address. */
+  #wasReached = false;
 
   /** @throws StartError */
   constructor(parts: AutomationParts) {
@@ -73,6 +75,7 @@ export class Automation implements ClusterFeature, SelfManagement {
 
   tick(): void {
     if (!this.#isRunning) return;
+    this.#wasReached ||= this.#parts.cluster.core.isReachedByPrimary;
     const membership = this.#membership;
     const { record } = membership;
     // Only a founded cluster takes writes, so keys prove the end of a founding whose founder has died before it could say so.
@@ -233,7 +236,10 @@ export class Automation implements ClusterFeature, SelfManagement {
     const state = this.#state;
     const isIn = state === 'adopting' ? topology.size > 1 : state === 'member' || state === 'spare';
     if (!isIn) return `this node is ${state}, and waits for ${this.#waitsFor || 'its next step'}`;
-    return durable?.isMember === false ? 'this node may lack acknowledged writes' : null;
+    if (durable?.isMember === false) return 'this node may lack acknowledged writes';
+    // Replication resumes before the bus has a new address. Until then this node misses a failover, and `scale` names it wrongly.
+    const isUnreached = !this.#wasReached && this.#parts.server.replication.isLinkUp;
+    return isUnreached ? 'its primary has not reached this replica on the bus port yet' : null;
   }
 
   declines(input: ClusterInput): boolean {
