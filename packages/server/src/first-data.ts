@@ -6,7 +6,7 @@ import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { LoadedData } from './persistence/persistence.ts';
 import type { Host, Log } from './runtime/host.ts';
 import { removeLeftovers } from './runtime/leftovers.ts';
-import type { StartError } from './runtime/start-error.ts';
+import { StartError } from './runtime/start-error.ts';
 import type { ServerParts, Started } from './server-parts.ts';
 
 /** For this long, clients wait for the append-only file to open. After that they get LOADING. */
@@ -45,6 +45,18 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
     }
     done(error);
   };
+  if (!config.isOn('appendonly') && hasAppendOnlyFile(parts)) {
+    const found = `${server.path('appenddirname')} has an append-only file`;
+    if (config.isOn('slotmesh-disposable')) {
+      done(
+        new StartError(
+          `${found}, and a cache would start without its data. Use --preset store, or move that folder away.`,
+        ),
+      );
+      return;
+    }
+    parts.log.warning(`WARNING: ${found}. It is not loaded, because appendonly is no.`);
+  }
   if (config.isOn('slotmesh-disposable')) {
     // Any file is older than the last write, so it could bring overwritten values back.
     parts.log.notice('No data file is loaded, because slotmesh-disposable is yes');
@@ -52,7 +64,6 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
     return;
   }
   if (!config.isOn('appendonly')) {
-    warnOfUnusedFiles(parts);
     persistence.loadAtStart(isReplica, begin);
     return;
   }
@@ -86,15 +97,13 @@ function removeUnfinishedFiles({ server, host, log }: FirstDataParts): void {
   removeLeftovers(host.files, log, server.path('appenddirname'), config.text('appendfilename'));
 }
 
-function warnOfUnusedFiles({ server, host, log }: FirstDataParts): void {
-  const folder = server.path('appenddirname');
+function hasAppendOnlyFile({ server, host }: FirstDataParts): boolean {
   const manifest = `${server.config.text('appendfilename')}.manifest`;
   try {
-    if (!host.files.folders?.list(folder)?.some(({ name }) => name === manifest)) return;
-    log.warning(
-      `WARNING: ${folder} has an append-only file. It is not loaded, because appendonly is no.`,
-    );
+    const entries = host.files.folders?.list(server.path('appenddirname')) ?? [];
+    return entries.some(({ name }) => name === manifest);
   } catch {
     // The server does not need that folder.
+    return false;
   }
 }

@@ -23,11 +23,12 @@ export function presetDefaults(given: Given, limitBytes: number): Defaults {
   if (name === 'none') return {};
   const joins = !!given('slotmesh-join');
   const isCluster = joins || given('cluster-enabled') === 'yes';
+  const keepsFiles = given('appendonly') === 'yes' || !!given('save');
   return {
     ...PRESETS[name],
     // Beside an append-only file, RDB files would only take space.
     ...(given('appendonly') !== 'no' && { save: '' }),
-    ...(isCluster && name === 'cache' && { 'slotmesh-disposable': 'yes' }),
+    ...(isCluster && name === 'cache' && !keepsFiles && { 'slotmesh-disposable': 'yes' }),
     ...(isCluster && { 'slotmesh-durable-eviction': 'yes' }),
     'cluster-node-timeout': '3000',
     'repl-diskless-sync-delay': '0',

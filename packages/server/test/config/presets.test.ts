@@ -36,6 +36,10 @@ it.each([
   expect(values([...STORE, line])).toEqual(values([line, ...STORE]));
 });
 
+it.each(['appendonly yes', 'save 60 1'])('a cache with %s is not disposable', (line) => {
+  expect(values([...STORE, 'slotmesh-preset cache', line])['slotmesh-disposable']).toBe('no');
+});
+
 it('a later preset leaves nothing of an earlier one', () => {
   expect(values(['cluster-enabled yes', 'slotmesh-preset cache', ...STORE])).toEqual(values(STORE));
   expect(values(['slotmesh-preset cache', 'slotmesh-preset none'])).toEqual(values([]));

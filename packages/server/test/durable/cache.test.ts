@@ -87,6 +87,25 @@ describe('a cache', () => {
     expectEmpty(cluster, 3);
   });
 
+  it('refuses the folders of a store, which keeps its data', () => {
+    const directives = { appendonly: 'yes', appendfsync: 'always', save: '' };
+    const cluster = new DurableCluster({ primaries: 1, directives });
+    cluster.ask(0, 'SET b kept');
+    cluster.kill(0, 1, 2);
+    for (const node of cluster.nodes) {
+      let message = '';
+      node.configure({ appendonly: 'no', 'slotmesh-disposable': 'yes' });
+      node.start((error) => {
+        message = `${error}`;
+      });
+      cluster.advance(100);
+      expect(message).toContain('has an append-only file');
+      node.configure({ ...directives, 'slotmesh-disposable': 'no' });
+    }
+    cluster.start(0, 1, 2);
+    expect(cluster.ask(cluster.settled(3), 'GET b')).toBe('kept');
+  });
+
   it('waits for a member that is cut off, and keeps its data', () => {
     const cluster = newCache();
     cluster.isolate(2);
