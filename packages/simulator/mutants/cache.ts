@@ -2,13 +2,13 @@
 
 import type { SimulationOptions } from '../src/options.ts';
 import { runs } from './durable.ts';
-import type { Mutant } from './mutant.ts';
+import type { Mutant, SearchedMutant } from './mutant.ts';
 
 function cacheRuns(...faults: string[]): Partial<SimulationOptions> {
   return { ...runs(...faults), cache: true, nodes: 3, voters: 1 };
 }
 
-const ROWS: readonly Omit<Mutant, 'source' | 'seedsMax'>[] = [
+const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
   {
     name: 'eviction-not-replicated',
     breaks: 'Replicas keep an evicted key, so it returns after a failover.',
