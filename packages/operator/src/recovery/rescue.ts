@@ -93,7 +93,9 @@ function lossLines(
   const absent = shard.nodes.filter((one) => !isLive(one));
   const better = copies.filter((copy) => mayBeBetter(copy, kept));
   return [
-    `Warning: acknowledged writes that ${node.name} lacks are lost for good.`,
+    node.report.settings?.get('slotmesh-disposable') === 'yes' && needsAcceptance(node, all)
+      ? 'Warning: this cache starts empty, because its copies may have overwritten values.'
+      : `Warning: acknowledged writes that ${node.name} lacks are lost for good.`,
     ...better.map((copy) => `Warning: the data of ${sizeOf(copy)} are discarded.`),
     ...(absent.length === 0
       ? []

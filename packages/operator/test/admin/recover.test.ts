@@ -39,6 +39,14 @@ describe('a shard whose nodes have all crashed', () => {
     return [site, expectKeys];
   }
 
+  it('says that a cache starts empty', () => {
+    const site = Site.durable(1, 2, { 'slotmesh-disposable': 'yes', save: '' });
+    site.kill(0, 1, 2);
+    site.start(0, 1);
+    site.servers.advance(10_000);
+    expect(site.run(site.admin().plan(RECOVER)).lines.join()).toContain('this cache starts empty');
+  });
+
   it('continues with the best copy, also if the tool is interrupted', () => {
     const [site, expectKeys] = crashed();
     const { lines } = site.run(site.admin().plan(RECOVER));
