@@ -27,7 +27,12 @@ describe('a slot that a node lists after ACCEPT-LOSS, though its shard has given
     const [owner, outdated] = [leader(0, 1, 14), leader(1, 2, 4)];
     const guarantees = new Guarantees();
     const history = { busySlots: [SLOT], guarantees };
-    const watch = new RecordWatch({ nodes: [owner, outdated], history, note: () => undefined });
+    const watch = new RecordWatch({
+      nodes: [owner, outdated],
+      history,
+      options: {},
+      note: () => undefined,
+    });
     watch.settled(owner);
     guarantees.waive(SLOT, 1);
     for (const node of [outdated, owner]) watch.settled(node);
