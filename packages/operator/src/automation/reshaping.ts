@@ -62,7 +62,11 @@ export const buildShards: Rule = (situation) => {
     situation.free.filter((one) => !taken.includes(one)),
     (one) => (short ? situation.crowdingIn(one, short) : 0) - situation.crowdingOf(one),
   );
-  if (node === undefined) return waitFor('a node that is free for a new shard');
+  if (node === undefined) {
+    // An earlier shape may have left empty shards, whose primaries are free once they have no replicas.
+    const steps = releaseIdleReplicas(situation, taken);
+    return steps.length > 0 ? steps : waitFor('a node that is free for a new shard');
+  }
   return [short === undefined ? release(node, situation.live) : replicate(node, short)];
 };
 
@@ -97,11 +101,14 @@ export function moveSlots(situation: Situation, parts: MigrationParts): Step[] {
   return [{ kind: 'work', text, run: () => moveAll({ ...parts, isAtomicOnly: true }, [move]) }];
 }
 
-/** The replicas of a shard that has been emptied become spare nodes. */
-export const dissolveEmptyShards: Rule = (situation) =>
-  situation.live
-    .filter((node) => node.primary !== null && situation.isIdle(node))
+function releaseIdleReplicas(situation: Situation, except: readonly LiveNode[]): Step[] {
+  return situation.live
+    .filter((node) => node.primary !== null && situation.isIdle(node) && !except.includes(node))
     .map((node) => release(node, situation.live));
+}
+
+/** The replicas of a shard that has been emptied become spare nodes. */
+export const dissolveEmptyShards: Rule = (situation) => releaseIdleReplicas(situation, []);
 
 /** One node at a time, and only when every shard is complete without those that leave. */
 export const retireLeaving: Rule = (situation) => {
