@@ -4,6 +4,7 @@ import type { RoleEffect } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
 import type { NodeAddress } from '@slotmesh/topology';
+import { hasHistoryOf } from './features/copies/shard-history.ts';
 import { LostSlots, type LostSlotsParts } from './lost-slots.ts';
 import type { DataWatcher } from './runtime/instruments.ts';
 import { replicationPort } from './security/node-ports.ts';
@@ -76,6 +77,14 @@ export class RoleChanges {
     replication.position.emptied();
   }
 
+  /** A forced failover can promote a replica that still has another shard's data. Own slots that were arriving there may be incomplete. */
+  #importsOfFormerShard(): number[] {
+    const { cluster, replication, processor } = this.#parts.server;
+    const topology = cluster?.topology;
+    if (!topology || hasHistoryOf(topology, topology.self, replication) !== false) return [];
+    return [...processor.moves.shardImports.slots.intersection(topology.slotsOf(topology.self))];
+  }
+
   carryOut(effect: RoleEffect): void {
     const { replication, processor, clocks, config, exports, keyspace } = this.#parts.server;
     switch (effect.kind) {
@@ -84,12 +93,17 @@ export class RoleChanges {
           replication.rescue.isLeavingShard = this.#lostSlots.hasHandedAllTo(effect.node);
         this.#follow(effect);
         break;
-      case 'promote':
+      case 'promote': {
         this.#primary = null;
         this.#wasRedundant = replication.rescue.isRedundant(replication.historyId);
         exports.handedOver = SlotSet.EMPTY;
+        const unfinished = this.#importsOfFormerShard();
         replication.followNobody();
+        if (unfinished.length === 0) break;
+        processor.moves.shardImports.abandon();
+        this.slotsLost(unfinished, true);
         break;
+      }
       case 'pauseWrites': {
         // The rules count by the cluster's clock, commands by the wall clock.
         const untilMs = clocks.wallMs() + effect.untilMs - clocks.clusterNow();

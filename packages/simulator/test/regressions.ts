@@ -14,6 +14,16 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 807_000_096,
+    settings: { judge: 'clients', configured: true },
+    what: 'C1: after a takeover, a replica served the keys of an unfinished migration to its former shard',
+  },
+  {
+    seed: 808_000_069,
+    settings: { join: true, configured: true },
+    what: 'F6: replicas that were leaving kept two empty primaries from forming a shard',
+  },
+  {
     seed: 805_000_044,
     settings: { judge: 'nodes', configured: true },
     what: 'C3: a replica with the keys of a shard that no longer existed was elected',
