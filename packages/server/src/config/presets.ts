@@ -1,5 +1,6 @@
 // The two recommended setups. A preset only changes defaults, so any directive overrides it, wherever that stands.
 
+import { MIB, maxMemoryWithin } from './memory-sizes.ts';
 import type { DirectiveName } from './table/names.ts';
 
 /** Values as CONFIG GET prints them. */
@@ -8,7 +9,6 @@ export type Defaults = { readonly [Name in DirectiveName]?: string };
 /** The value of a directive if a file or the command line has set it. */
 type Given = (name: DirectiveName) => string | undefined;
 
-const MIB = 1 << 20;
 /** With less memory, a node has no room for data beside itself and a full synchronization. */
 export const MEMORY_LIMIT_MIN: number = 384 * MIB;
 
@@ -63,10 +63,4 @@ function memoryDefaults(given: Given, limitBytes: number): Defaults {
       'client-output-buffer-limit': `normal 0 0 0 slave ${Math.max(dataBytes, 64 * MIB)} 0 0 pubsub ${32 * MIB} ${8 * MIB} 60`,
     }),
   };
-}
-
-/** A node needs 1.5 times its `maxmemory` plus 256 MiB, and at least 330 MiB more than its `maxmemory`. */
-export function maxMemoryWithin(limitBytes: number): number {
-  const limit = Math.min(limitBytes, Number.MAX_SAFE_INTEGER) / MIB;
-  return Math.max(0, Math.floor(Math.min((limit - 256) / 1.5, limit - 330))) * MIB;
 }

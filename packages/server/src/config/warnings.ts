@@ -1,9 +1,7 @@
 // Settings that a server accepts, although they do not do what their user is likely to expect.
 
-import { maxMemoryWithin } from './presets.ts';
+import { backlogBytes, MIB, maxMemoryWithin } from './memory-sizes.ts';
 import type { DirectiveName } from './table/names.ts';
-
-const MIB = 1 << 20;
 
 interface Settings {
   readonly memoryLimitBytes: number;
@@ -12,12 +10,6 @@ interface Settings {
   number(name: DirectiveName<'number'>): number;
   isOn(name: DirectiveName<'boolean'>): boolean;
   linesOf(name: DirectiveName): readonly (readonly string[])[];
-}
-
-/** The backlog counts against `maxmemory` and never shrinks, so a larger one would leave no room for keys. */
-export function backlogBytes(config: Pick<Settings, 'number'>): number {
-  const roomBytes = config.number('maxmemory') / 2 || Number.POSITIVE_INFINITY;
-  return Math.min(config.number('repl-backlog-size'), Math.max(Math.floor(roomBytes), MIB));
 }
 
 export function warningsOf(config: Settings): string[] {

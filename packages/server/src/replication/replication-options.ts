@@ -4,7 +4,7 @@ import { announcedNames } from '@slotmesh/commands/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
 import { IMPORT_EXTENSION } from '@slotmesh/slot-migration/internal';
 import type { Config } from '../config/config.ts';
-import { backlogBytes } from '../config/warnings.ts';
+import { backlogBytes } from '../config/memory-sizes.ts';
 import { replicaPort } from '../security/node-ports.ts';
 import { nodePassword } from '../security/peer-check.ts';
 
