@@ -23,6 +23,7 @@ import { ConfigReadError, loadSources, readConfigFile } from '../config/config-f
 import { adoptEmbeddedFolder } from '../guest/embedded-folder.ts';
 import { Node } from '../node.ts';
 import { isDaemon, startDaemon } from './daemon.ts';
+import { checkStoreFolder, markStoreFolder } from './store-folder.ts';
 import { findSupervisor } from './supervisor.ts';
 import { VERSION } from './version.ts';
 
@@ -118,6 +119,7 @@ async function start(commandLine: Start): Promise<void> {
     const onListening = listenToSignals(write);
     let node: Node;
     const startNode = async (nodeConfig: Config): Promise<void> => {
+      checkStoreFolder(nodeConfig);
       node = await Node.start({
         config: nodeConfig,
         configFile: commandLine.configFile,
@@ -127,6 +129,7 @@ async function start(commandLine: Start): Promise<void> {
         onEnd: () => process.exit(0),
         onRestart: (delayMs) => new NodeTime().after(delayMs, restart),
       });
+      markStoreFolder(nodeConfig, log);
     };
     // Node.js 20 cannot replace its process. So a new node starts in this one, from the same command line.
     const restart = (): void => {
