@@ -45,7 +45,8 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
     }
     done(error);
   };
-  if (!config.isOn('appendonly') && hasAppendOnlyFile(parts)) {
+  const manifest = `${config.text('appendfilename')}.manifest`;
+  if (!config.isOn('appendonly') && hasFile(parts, server.path('appenddirname'), manifest)) {
     const found = `${server.path('appenddirname')} has an append-only file`;
     if (config.isOn('slotmesh-disposable')) {
       done(
@@ -59,7 +60,11 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
   }
   if (config.isOn('slotmesh-disposable')) {
     // Any file is older than the last write, so it could bring overwritten values back.
-    parts.log.notice('No data file is loaded, because slotmesh-disposable is yes');
+    if (hasFile(parts, config.text('dir'), config.text('dbfilename'))) {
+      parts.log.warning(
+        `WARNING: ${server.path('dbfilename')} is not loaded, because a cache starts empty. The file stays, and \`slotmesh import\` reads it.`,
+      );
+    }
     begin(null, null);
     return;
   }
@@ -97,11 +102,10 @@ function removeUnfinishedFiles({ server, host, log }: FirstDataParts): void {
   removeLeftovers(host.files, log, server.path('appenddirname'), config.text('appendfilename'));
 }
 
-function hasAppendOnlyFile({ server, host }: FirstDataParts): boolean {
-  const manifest = `${server.config.text('appendfilename')}.manifest`;
+function hasFile({ host }: FirstDataParts, folder: string, file: string): boolean {
   try {
-    const entries = host.files.folders?.list(server.path('appenddirname')) ?? [];
-    return entries.some(({ name }) => name === manifest);
+    const entries = host.files.folders?.list(folder) ?? [];
+    return entries.some(({ name }) => name === file);
   } catch {
     // The server does not need that folder.
     return false;

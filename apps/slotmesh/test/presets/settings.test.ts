@@ -1,6 +1,6 @@
 // Presets and passwords on the command line.
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { ask, RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
@@ -35,8 +35,10 @@ it.each([
   ['--pass-env NO_SUCH_VARIABLE', 'no variable'],
   ['--pass-file missing', "can't read the password file"],
   ['--pass-file empty', 'one line with the password'],
+  ['--pass-file latin1', 'save it as UTF-8'],
 ])('refuses %s', async (line, cause) => {
   write('empty', '\n');
+  writeFileSync(join(directory, 'latin1'), 'päss', 'latin1');
   const ended = await start(`${line} --print-config`).ended;
   expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining(cause) });
 });
@@ -64,6 +66,29 @@ it('takes the password of a file at each start, also after CONFIG REWRITE', asyn
     expect(readFileSync(join(directory, 'redis.conf'), 'utf8')).not.toContain(password);
     await server.end();
   }
+});
+
+it('the folder of a store is refused without its preset, and a cache loads no file', async () => {
+  const [port] = await freePorts(1);
+  mkdirSync(join(directory, 'one'));
+  const line = `--dir one --bind 127.0.0.1 --port ${port}`;
+  const run = async (flags: string, ...command: string[]) => {
+    const server = start(`${line} ${flags}`);
+    await server.printed('Ready to accept connections');
+    const reply = await ask(port, ...command);
+    await ask(port, 'SAVE');
+    await server.end();
+    return { reply, ...(await server.ended) };
+  };
+  await run('--preset store', 'SET', 'a', 'kept');
+  for (const other of [line, `${line} --preset cache`]) {
+    const ended = await start(other).ended;
+    expect(ended).toMatchObject({ code: 1, stdout: expect.stringContaining('belongs to a store') });
+  }
+  expect((await run('--appendonly no', 'GET', 'a')).reply).toBe('kept');
+  const cache = await run('--preset cache --appenddirname other', 'EXISTS', 'a');
+  expect(`${cache.reply}`).toBe('0');
+  expect(cache.stdout).toContain('dump.rdb is not loaded');
 });
 
 it.each([

@@ -28,7 +28,7 @@ export function presetDefaults(given: Given, limitBytes: number): Defaults {
     ...PRESETS[name],
     // Beside an append-only file, RDB files would only take space.
     ...(given('appendonly') !== 'no' && { save: '' }),
-    ...(isCluster && name === 'cache' && !keepsFiles && { 'slotmesh-disposable': 'yes' }),
+    ...(name === 'cache' && !keepsFiles && { 'slotmesh-disposable': 'yes' }),
     ...(isCluster && { 'slotmesh-durable-eviction': 'yes' }),
     'cluster-node-timeout': '3000',
     'repl-diskless-sync-delay': '0',

@@ -38,6 +38,10 @@ export function warningsOf(config: Settings): string[] {
       config.memoryLimitBytes > 0 &&
       config.number('maxmemory') > fitting &&
       `maxmemory is above the ${fitting / MIB}mb that fit into this node's ${Math.floor(config.memoryLimitBytes / MIB)} MiB, so the node may be killed when it is full`,
+    hasPreset &&
+      config.number('maxmemory') > 0 &&
+      config.number('maxmemory') < MIB &&
+      `maxmemory is ${config.number('maxmemory')} bytes, which leaves no room for keys. Give a unit, as in 512mb`,
     !hasPreset &&
       config.number('slotmesh-memory-limit') > 0 &&
       'slotmesh-memory-limit has no effect without --preset',

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/load.ts';
+import { backlogBytes } from '../../src/config/memory-sizes.ts';
 import { rewriteConfigText } from '../../src/config/rewrite.ts';
-import { backlogBytes } from '../../src/config/warnings.ts';
 
 const MIB = 1 << 20;
 const STORE = ['slotmesh-join a,b,c', 'slotmesh-preset store'];
@@ -58,6 +58,7 @@ it.each([
   [['slotmesh-durable yes', 'appendonly yes'], 'power failure'],
   [[...STORE, 'no-appendfsync-on-rewrite yes'], 'power failure'],
   [[...STORE, 'maxmemory 1gb'], 'above the 170mb'],
+  [[...STORE, 'maxmemory 512'], 'Give a unit'],
   [['slotmesh-memory-limit 1gb'], 'no effect without --preset'],
   [['maxmemory 64mb', 'repl-backlog-size 64mb'], `only ${32 * MIB} bytes`],
 ])('warns of %j', (lines, warning) => {

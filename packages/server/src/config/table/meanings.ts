@@ -297,7 +297,7 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     'slotmesh-memory-limit':
       'The memory that a preset divides. 0 means that of the container or the machine.',
     'slotmesh-disposable':
-      'A durable shard that has lost all copies of its data serves again by itself, empty.',
+      'No data file is loaded. A durable shard that has lost all copies of its data serves again by itself, empty.',
     'slotmesh-shards':
       'The number of shards with which blank nodes found a cluster. With 0 they only join one.',
     'slotmesh-replicas': 'The number of replicas of each of those shards.',

@@ -46,7 +46,6 @@ const FILE_SETTINGS: ReadonlyMap<DirectiveName, readonly string[]> = new Map([
 
 function disposableProblem(config: Config): string | null {
   if (!config.isOn('slotmesh-disposable')) return null;
-  if (!config.isOn('cluster-enabled')) return 'slotmesh-disposable needs cluster-enabled yes';
   for (const [name, values] of FILE_SETTINGS) {
     if (values.includes(config.text(name))) continue;
     return `a cache keeps no data files: set ${name} ${values[0] || '""'}, or start with slotmesh-disposable no`;
