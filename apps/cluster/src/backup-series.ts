@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { FileLock } from '@slotmesh/io';
 import { MANIFEST_FILE, readManifest, verifyBackup } from '@slotmesh/operator/internal';
 import { BackupDirectory, guarded, syncDirectory } from './backup-directory.ts';
+import { UsageError } from './errors.ts';
 
 /** ISO 8601 without colons, which Windows and rclone would misread. */
 const NAME = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/;
@@ -42,10 +43,34 @@ export class BackupSeries {
       .sort((a, b) => b.takenAtMs - a.takenAtMs);
   }
 
-  /** The newest backup that has keys, because a schedule also backs up the empty cluster that awaits the restore. A directory that is no series stands for itself. */
+  /** The newest backup that has keys, because a schedule also backs up the empty cluster that awaits the restore. A directory that is no series stands for itself. @throws UsageError */
   toRestore(): BackupDirectory {
     const all = this.#root.list().includes(MANIFEST_FILE) ? [] : this.list();
-    return (all.find(({ keys }) => keys !== 0) ?? all[0])?.folder ?? this.#root;
+    const newest = all.find(({ keys }) => keys !== 0) ?? all[0];
+    if (newest === undefined) return this.#root;
+    const refusal = (doubt: string, other: DatedBackup): UsageError => {
+      const choices = [newest, other].map(({ folder, keys }) => `${folder.path} (keys: ${keys})`);
+      return new UsageError(
+        `the newest backup ${doubt}. Give the folder to restore: ${choices.join(' or ')}`,
+      );
+    };
+    const past = all.find(({ keys, takenAtMs }) => keys && takenAtMs <= Date.now());
+    if (past && newest.takenAtMs > Date.now()) throw refusal('is dated in the future', past);
+    const larger = all.find((one) => newest.keys && suggestsLoss(one, newest));
+    if (larger)
+      throw refusal(
+        'has less than half the keys of an older one, so it may be from after a loss',
+        larger,
+      );
+    return newest.folder;
+  }
+
+  /** The directory as the place of one backup, which would hide a series. @throws UsageError */
+  asSingle(): BackupDirectory {
+    if (this.list().every(({ keys }) => keys === null)) return this.#root;
+    throw new UsageError(
+      `${this.#root.path} has a series of backups: add --keep, or choose another directory`,
+    );
   }
 
   /** Runs `write` while other runs are kept out, and deletes what it leaves in {@link unfinished}. */
@@ -79,7 +104,7 @@ export class BackupSeries {
     // The backups of a cluster that has lost its data must not displace those that have the data.
     const kept = [all[0], ...all.filter(({ keys }) => keys).slice(0, keep)];
     const [largest] = [...all].sort((a, b) => Number(b.keys) - Number(a.keys));
-    if (kept.every(({ keys }) => 2 * Number(keys) < Number(largest.keys))) {
+    if (kept.every((one) => suggestsLoss(largest, one))) {
       kept.push(largest);
       say(
         `Kept ${largest.folder.path}: it has more than twice the keys of the newest. Delete it if no data were lost`,
@@ -98,6 +123,10 @@ export class BackupSeries {
       syncDirectory(this.#root.path);
     });
   }
+}
+
+function suggestsLoss(older: DatedBackup, newer: DatedBackup): boolean {
+  return 2 * Number(newer.keys) < Number(older.keys);
 }
 
 function keyCountOf(folder: BackupDirectory): number | null {

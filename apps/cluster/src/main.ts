@@ -8,7 +8,6 @@ import {
   Import,
   type ImportCommand,
   ImportError,
-  POSITION_KEY,
   Stopped,
   StopSignal,
   type Task,
@@ -29,6 +28,7 @@ import {
 } from './options.ts';
 import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
 import { TaskRunner } from './task-runner.ts';
+import { unfinishedRestore } from './unfinished-restore.ts';
 import { usageOf } from './usage.ts';
 
 const DONE = 0;
@@ -112,7 +112,11 @@ async function check(
   command: Extract<ToolCommand, { name: 'check' }>,
 ): Promise<number> {
   const nodes = await runner.run(admin.survey());
-  const health = healthReportOf(nodes, checkHealth(nodes, command), command.isPlacementStrict);
+  const findings = checkHealth(nodes, command);
+  // A shard that is down would keep the question waiting.
+  const isServing = findings.every(({ severity }) => severity !== 'failure');
+  const restore = isServing ? await unfinishedRestore({ admin, runner }, nodes) : null;
+  const health = healthReportOf(nodes, findings.concat(restore ?? []), command.isPlacementStrict);
   output.health(health);
   if (!options.isJson && nodes.some(({ report }) => report?.users === null)) {
     output.note('Users were not compared, because a node refuses ACL LIST.');
@@ -198,11 +202,8 @@ async function keepBackups(
 async function addBackup(tool: Tool, { series, keep }: SeriesCommand): Promise<number> {
   const { options, admin, runner, output } = tool;
   const command = { name: 'backup', folder: series.unfinished } as const;
-  const primaries = (await runner.run(admin.nodes())).filter(({ primary }) => primary === null);
-  if ((await runner.run(admin.call(primaries, ['EXISTS', POSITION_KEY]))).includes(1)) {
-    const message = `the cluster has only a part of its data until its restore ends. Finish that, or delete the key ${POSITION_KEY}`;
-    throw new AdminError('BAD_BACKUP', message);
-  }
+  const restore = await unfinishedRestore(tool, await runner.run(admin.nodes()));
+  if (restore !== null) throw new AdminError('BAD_BACKUP', `${restore.message} ${restore.advice}`);
   if (options.isDryRun) return operate(tool, command);
   const takenAtMs = Date.now();
   const commit = () => series.commit({ takenAtMs, keep }, (text) => output.step(text));

@@ -16,7 +16,6 @@ import type { AdminCommand, HealthOptions, NodeName } from '@slotmesh/operator';
 import type { ImportCommand } from '@slotmesh/operator/internal';
 import type { Login } from '@slotmesh/resp';
 import type { CoordinatorOptions } from '@slotmesh/slot-migration';
-import { BackupDirectory } from './backup-directory.ts';
 import type { Schedule } from './backup-schedule.ts';
 import { BackupSeries } from './backup-series.ts';
 import { UsageError } from './errors.ts';
@@ -297,7 +296,7 @@ function splitWords(name: string, form: CommandForm, words: readonly string[], v
     throw new UsageError(`unknown argument ${isAddress ? withoutPassword(stray) : place}`);
   }
   // A URL or the path of a socket may contain commas.
-  const isList = name === 'backup' && values.keep && count === 1 && !/[/@]/.test(words[0]);
+  const isList = name === 'backup' && count === 1 && !/[/@]/.test(words[0]);
   return { addressWords: isList ? words[0].split(',') : words.slice(0, count), operands };
 }
 
@@ -438,7 +437,7 @@ function readCall({ values: { only }, operands }: CommandLine): ToolCommand {
 function readBackup({ values, operands }: CommandLine): ToolCommand {
   const path = required(operands[0] || undefined, 'backup needs ADDRESS and a directory');
   const [keep, schedule] = [numberOf(values, 'keep'), scheduleOf(values)];
-  if (keep === undefined) return { name: 'backup', folder: new BackupDirectory(path) };
+  if (keep === undefined) return { name: 'backup', folder: new BackupSeries(path).asSingle() };
   if (!(Number.isInteger(keep) && keep > 0)) {
     throw new UsageError(`--keep must be a whole number from 1 on, not ${keep}`);
   }

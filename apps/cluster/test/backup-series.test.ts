@@ -52,6 +52,21 @@ it('keeps the newest backups and foreign entries, and lets no empty backup displ
   await backUp();
   expect(await backUp()).toContain('more than twice the keys');
   expect(keyCounts()).toEqual([1, 1, 3]);
+  await servers[0].call('FLUSHALL');
+  const refusal = await run('restore', at(0), folder, '--yes');
+  expect(refusal).toMatch(/^2: .*after a loss.*Z \(keys: 1\) or /);
+  const larger = /(\S+) \(keys: 3\)/.exec(refusal)![1];
+  expect(await run('restore', at(0), larger, '--yes')).toMatch(/^0: .*Write 3 keys/);
+});
+
+it('refuses a single backup among a series, and does not guess beside one from the future', async () => {
+  await backUp();
+  expect(await run('backup', at(0), folder)).toMatch(/^2: .*add --keep/);
+  cpSync(new BackupSeries(folder).toRestore().path, `${folder}/2999-01-01T000000.000Z`, {
+    recursive: true,
+  });
+  expect(await run('restore', at(0), folder, '--yes')).toMatch(/^2: .*dated in the future/);
+  expect(await run('backup', `${at(0)},${at(0)}`, `${folder}/monday`)).toMatch(/^0: /);
 });
 
 it('removes nothing if the new backup cannot be read back', async () => {
@@ -77,6 +92,7 @@ it('writes nothing in a dry run, beside another run, or during a restore', async
   expect(await new BackupSeries(folder).exclusively(backUp)).toMatch(/^1: .*cannot use/);
   await servers[0].call('SET', 'slotmesh:restore', '{}');
   expect(await backUp()).toMatch(/^1: .*until its restore ends/);
+  expect(await run('check', at(0))).toMatch(/^4: .*until its restore ends/);
   expect(readdirSync(folder)).toEqual([]);
 });
 

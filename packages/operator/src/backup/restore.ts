@@ -236,13 +236,15 @@ function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
 
 /** The number of the backup's keys that the cluster lacks although they have not expired. Null if it was stopped. */
 function* countMissing(
-  { cluster, isStopped }: Run,
+  run: Run,
   { folder, shards }: Backup,
   primaries: readonly LiveNode[],
 ): ClusterTask<number | null> {
+  const { cluster, isStopped } = run;
   const send = writerOf(cluster, primaries);
   const owners = ownerTable(primaries);
   let missing = 0;
+  let expired = 0;
   for (const { file, slots } of shards) {
     for (const keys of expectedKeys(folder.read(file), slots)) {
       if (isStopped()) return null;
@@ -254,9 +256,11 @@ function* countMissing(
         const nowMs = clocks.get(owner) ?? (yield* timeMsOf(cluster, owner));
         clocks.set(owner, nowMs);
         if (goneAtMs > nowMs) missing++;
+        else expired++;
       }
     }
   }
+  if (expired > 0) run.note(`${count(expired, 'key')} expired since the backup.`);
   return missing;
 }
 

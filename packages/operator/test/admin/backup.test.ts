@@ -224,6 +224,7 @@ describe('restore looks up what it has written', () => {
     site.servers.advance(61_000);
     expect(site.operate({ name: 'restore', folder })?.outcome).toBe('done');
     expect(site.ask('KEYS', '*')).toEqual(['mixed']);
+    expect(site.lines.join()).toContain('2 keys expired since the backup');
   });
 });
 
