@@ -136,6 +136,7 @@ it.each([
   [`preset=store,${memory('256Mi')}`, 'at least 384Mi'],
   ['nodes.resources.limits.memory=1.5Gi', 'above the limit'],
   ['preset=cache,nodes.resources=null', 'its whole machine'],
+  ['preset=cache,maxmemory=4gb', 'does not fit'],
   ['config.maxmemory=512', 'give a unit'],
   ['proxy.extraVolumeMounts[0].name=a', 'extraVolumes has no a'],
   ['shards=0', 'shards'],

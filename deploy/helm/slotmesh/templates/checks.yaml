@@ -49,6 +49,11 @@
 {{- if and (int64 $maxmemory) (lt (int64 $maxmemory) 1048576) }}
 {{- fail (printf "maxmemory is %s bytes, so no write could succeed: give a unit, as in 512mb" $maxmemory) }}
 {{- end }}
+{{- with $limit := and .Values.preset ((.Values.nodes.resources).limits).memory }}
+{{- if ge (int64 $maxmemory) (include "slotmesh.bytes" $limit | int64) }}
+{{- fail (printf "maxmemory does not fit into the nodes' limit of %v: leave it to the preset, or raise the limit" $limit) }}
+{{- end }}
+{{- end }}
 {{- range ((lookup "apps/v1" "StatefulSet" .Release.Namespace (include "slotmesh.name" .)).spec).volumeClaimTemplates }}
 {{- if ne (include "slotmesh.bytes" .spec.resources.requests.storage) (include "slotmesh.bytes" $.Values.nodes.storage) }}
 {{- fail "a StatefulSet cannot change nodes.storage: follow `Enlarge the volumes` in docs/kubernetes.md" }}
