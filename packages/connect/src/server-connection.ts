@@ -137,7 +137,7 @@ export class ServerConnection {
       // A plain port takes a handshake for an unfinished command.
       const noHandshake = new ConnectionError(
         'TIMEOUT',
-        `no TLS handshake in time; ${TLS_REFUSED}`,
+        `no TLS handshake in time, so the server may be frozen; otherwise ${TLS_REFUSED}`,
       );
       if (this.#isConnected) this.#fail(silence);
       else this.#fail(this.#socket.remotePort > 0 ? noHandshake : socketError('ETIMEDOUT'));

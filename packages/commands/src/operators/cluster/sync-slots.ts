@@ -32,6 +32,8 @@ const NO_MIGRATION = 'ERR This connection has begun no slot migration, or the mi
 /** The source looks for these words. */
 const IMPORT_ENDED = 'The import has ended';
 const REPLICAS_LAG = 'NOREPLICAS The replicas of the target do not have all keys yet';
+const MODE_ENDED =
+  'ERR The target has ended durable writes during the migration. A slow disk can cause that';
 /** The source looks for the first words, and asks again. */
 const STILL_DELETING = 'BUSY The target is deleting old keys of the slots';
 const NOT_STORED = 'The target could not store a key';
@@ -279,7 +281,8 @@ function prepare(call: StepCall): void {
   }
   const takeoverMs = integerOf(args, 3);
   if (takeoverMs === null) {
-    context.error(NOT_AN_INTEGER);
+    // A source with durable writes names its record in place of a time.
+    context.error(printedOf(args, 3).includes('/') ? MODE_ENDED : NOT_AN_INTEGER);
     return;
   }
   advance(context, migration, 'failover-requested');
