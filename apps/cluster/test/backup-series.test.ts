@@ -92,7 +92,7 @@ it('writes nothing in a dry run, beside another run, or during a restore', async
   expect(await new BackupSeries(folder).exclusively(backUp)).toMatch(/^1: .*cannot use/);
   await servers[0].call('SET', 'slotmesh:restore', '{}');
   expect(await backUp()).toMatch(/^1: .*until its restore ends/);
-  expect(await run('check', at(0))).toMatch(/^4: .*until its restore ends/);
+  expect(await run('check', at(0))).toMatch(/^4: .*until its restore ends/s);
   expect(readdirSync(folder)).toEqual([]);
 });
 

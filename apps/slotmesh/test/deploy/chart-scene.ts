@@ -15,6 +15,7 @@ import { BACKUP, Pods, PROXY, SERVICE } from './pods.ts';
 const VARIANTS = {
   default: { values: 'preset=store', acts: [replaceVolumes, crossSlots] },
   restore: { values: 'preset=store,metrics.enabled=true', acts: [recover, restoreIntoNewReleases] },
+  cache: { values: 'preset=cache', acts: [replaceVolumes, restartCache] },
   growth: { values: 'shards=1', acts: [crossSlots, grow] },
   shards: { values: 'shards=3,replicas=1', acts: [replaceVolumes, scale] },
   'shards-tls': { values: 'shards=3,replicas=1,tls.enabled=true', acts: [replaceVolumes, scale] },
@@ -192,6 +193,18 @@ async function changePassword(): Promise<void> {
     );
   }
   await pods.untilReady(pods.nodes);
+}
+
+async function restartCache(): Promise<void> {
+  await stopWriters();
+  await expectAllKeys();
+  await Promise.all(pods.nodes.map((name) => pods.get(name).host.stop('SIGKILL')));
+  await pods.start(pods.nodes);
+  await pods.untilReady([...pods.nodes, PROXY]);
+  assert.equal(await ask(SERVICE, 'DBSIZE'), '0');
+  acknowledged.length = 0;
+  writers.push(new Writer('later', connect));
+  await progress();
 }
 
 async function recover(): Promise<void> {

@@ -16,6 +16,7 @@ const SCENE_MS_MAX = 900_000;
 const SCENES = [
   { name: 'default', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'restore', file: 'chart-scene.ts', programs: [HELM] },
+  { name: 'cache', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'growth', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'shards', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'shards-tls', file: 'chart-scene.ts', programs: [HELM] },
