@@ -456,6 +456,8 @@ export interface Keyspace {
    * capacity throws `ArenaFullError` and may be half done. `hasBegun`: the write completes earlier ones, and may use the reserve.
    */
   hasRoom?(bytes: number, hasBegun: boolean): boolean;
+  /** Sets the time of access for the writes that follow, which take no time as an argument. @internal */
+  noteTime?(nowMs: number): void;
   /** Called for each key that expires or is evicted. */
   onRemoval: RemovalListener | null;
   /** Called for each hash that may have expired fields. Null: they stay. */

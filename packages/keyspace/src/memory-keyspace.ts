@@ -240,6 +240,11 @@ export class MemoryKeyspace implements Keyspace {
     return fits(blocks.arena) && this.#databases.every(({ store }) => fits(store.arena));
   }
 
+  /** @internal */
+  noteTime(nowMs: number): void {
+    this.#shared.clock.set(nowMs);
+  }
+
   ensureRoom(nowMs: number): boolean {
     this.#shared.clock.set(nowMs);
     const { maxMemoryBytes } = this.#memoryLimit;

@@ -127,6 +127,7 @@ export class Calls implements CommandCaller {
       this.#arrive(context, args);
     }
     context.nowMs = server.nowMs;
+    server.keyspace.noteTime?.(server.nowMs);
     context.dirty = false;
     context.failed = false;
     context.isReplaced = false;
