@@ -82,9 +82,24 @@ describe('a cache', () => {
   it.each([1, 3])('serves again, empty, when a whole shard of %i has restarted', (primaries) => {
     const cluster = newCache(primaries);
     expect(cluster.ask(0, 'SAVE')).toBe('OK');
+    expect(`${cluster.ask(0, 'BGREWRITEAOF')}`).toContain("Can't execute");
+    cluster.advance(100);
     cluster.kill(...cluster.shard);
     cluster.start(...cluster.shard);
     expectEmpty(cluster, 3);
+  });
+
+  it('keeps the ages of its keys through a failover', () => {
+    const cluster = newCache(1, 2);
+    cluster.advance(30_000);
+    cluster.ask(0, 'SET {b}new 1');
+    cluster.kill(0);
+    const leader = cluster.settled(2);
+    const [old, young] = ['b', '{b}new'].map((key) =>
+      Number(cluster.ask(leader, `OBJECT IDLETIME ${key}`)),
+    );
+    expect(old - young).toBeGreaterThanOrEqual(30);
+    expect(old).toBeLessThan(60);
   });
 
   it('refuses the folders of a store, which keeps its data', () => {

@@ -237,7 +237,12 @@ export class AppendOnly implements AppendOnlyPort {
   // ---- rewriting ---------------------------------------------------------------------------------------------------
 
   rewrite(): 'started' | 'scheduled' | 'inProgress' | 'failed' {
-    if (this.#parts.host.files.folders === undefined) return 'failed';
+    const { host, config, log } = this.#parts;
+    if (host.files.folders === undefined) return 'failed';
+    if (config.isOn('slotmesh-disposable')) {
+      log.warning('BGREWRITEAOF is refused: a cache does not start beside an append-only file');
+      return 'failed';
+    }
     if (this.#rewrite?.isCancelled === false) return 'inProgress';
     this.#isRewriteWanted = true;
     this.#next();
