@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 814_000_119,
+    settings: { judge: 'durable', cache: true, configured: true },
+    what: 'N15: after a false claim of an address, a cache took its last member for replaced',
+  },
+  {
     seed: 807_000_096,
     settings: { judge: 'clients', configured: true },
     what: 'C1: after a takeover, a replica served the keys of an unfinished migration to its former shard',

@@ -83,11 +83,17 @@ export function moveNode(context: GossipContext, node: NodeIndex, address: NodeA
 /**
  * Marks a node's address as wrong, because another node answers there.
  * The node counts as unanswered from now on. It becomes pfail unless the node itself or gossip
- * tells its new address.
+ * tells its new address. A wrong claim proves nothing about the address before it, which returns.
  */
 export function loseAddress(context: GossipContext, node: NodeIndex): void {
-  const { topology, dirty, nowMs } = context;
+  const { topology, sightings, dirty, nowMs } = context;
   if (topology.pingSentMs(node) === 0) topology.setPingSent(node, nowMs);
+  const former = sightings.get(node);
+  if (former?.isFallback && !samePlace(former.address, topology.addressOf(node))) {
+    sightings.delete(node);
+    moveNode(context, node, former.address);
+    return;
+  }
   topology.setStatus(node, StatusBit.noAddress, true);
   // A search by host name needs the ports.
   const hasName = topology.labelsOf(node).hostname !== '';

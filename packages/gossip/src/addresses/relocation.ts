@@ -23,6 +23,8 @@ export function followClaims(context: GossipContext): void {
     else if (isClaimed && isGone(context, node)) {
       sightings.delete(node);
       relocate(context, node, address);
+      const former = sightings.get(node);
+      if (former !== undefined) sightings.set(node, { ...former, isFallback: true });
     }
   }
 }

@@ -59,6 +59,8 @@ export interface Sighting {
    * address.
    */
   readonly isClaimed: boolean;
+  /** The member had this address until an unproven claim moved it. */
+  readonly isFallback?: boolean;
 }
 
 /** The search for a member that may have moved; see name-search.ts. */
