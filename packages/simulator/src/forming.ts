@@ -79,6 +79,11 @@ export function makeReplicas(world: World): boolean {
       isDone &&= node.replication.isLinkUp;
       return;
     }
+    // A cache loads no data, so a primary that starts from its nodes.conf offers its place to a replica.
+    if (world.options.cache && node.topology.isVoter(node.topology.self)) {
+      isDone &&= nodes[number].replication.isLinkUp;
+      return;
+    }
     isDone = false;
     node.execute({ kind: 'replicate', id: nodes[number].id });
   });
