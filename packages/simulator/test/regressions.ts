@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 815_000_003,
+    settings: { judge: 'nodes', configured: true },
+    what: 'L1: false claims left two nodes with addresses of each other at which nothing answered',
+  },
+  {
     seed: 814_000_119,
     settings: { judge: 'durable', cache: true, configured: true },
     what: 'N15: after a false claim of an address, a cache took its last member for replaced',

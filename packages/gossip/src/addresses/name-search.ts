@@ -7,8 +7,8 @@
 // The member may just have restarted, and its name may lead to another of its addresses, such as 127.0.1.1. So the first answer only
 // makes this node try the known address again. The second is a claim that the member has moved (relocation.ts).
 //
-// Members may also have got each other's addresses. So one without an address is looked for at the addresses that members have had,
-// at each until some node answers there. nodes.conf keeps these addresses, because it has none for such a member.
+// Members may also have got each other's addresses. So one without an address, or one that has long been silent, is looked for at the
+// addresses that members have had, at each until some node answers there. nodes.conf keeps these addresses, because it has none for such a member.
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import {
@@ -25,6 +25,8 @@ import { announcedAddress, loseAddress, noteFormerAddress, samePlace } from './a
 import { isGone, noteClaim } from './relocation.ts';
 
 const HOST_NAME = /^[A-Za-z0-9.-]+$/;
+/** A false claim can leave an address where nothing answers. For this many node timeouts only the name is tried, which usually helps. */
+const SILENT_TIMEOUTS = 5;
 
 /** Starts and ends searches. Called once a second. */
 export function searchByName(context: GossipContext): void {
@@ -71,10 +73,12 @@ function isWanted(context: GossipContext, node: NodeIndex): boolean {
 
 /** The former address that has not been tried for the longest time; null if none is left. */
 function nextFormer(context: GossipContext, node: NodeIndex): NodeAddress | null {
-  if (!context.topology.hasStatus(node, StatusBit.noAddress)) return null;
+  const { topology, options, nowMs } = context;
+  const isInDoubt = nowMs - topology.pingSentMs(node) > SILENT_TIMEOUTS * options.nodeTimeoutMs;
+  if (!isInDoubt && !topology.hasStatus(node, StatusBit.noAddress)) return null;
   let next: NodeAddress | null = null;
   let earliestMs = Number.POSITIVE_INFINITY;
-  for (const address of context.topology.formerAddresses) {
+  for (const address of topology.formerAddresses) {
     const triedMs = context.nameSearches.get(node)?.triedMs.get(address) ?? 0;
     if (triedMs < earliestMs) [next, earliestMs] = [address, triedMs];
   }

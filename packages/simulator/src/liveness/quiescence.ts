@@ -59,7 +59,11 @@ function suspicion({ topology, index: self }: SimNode, nodes: readonly SimNode[]
 function vainHandshakes(topology: Topology, nodes: readonly SimNode[]): number {
   return [...topology.nodes()].filter((row) => {
     if (!topology.hasStatus(row, StatusBit.handshake)) return false;
-    return !nodes.some(({ place }) => isSamePlace(place, topology.addressOf(row)));
+    const address = topology.addressOf(row);
+    return !nodes.some(
+      ({ place, topology: own }) =>
+        isSamePlace(place, address) && own.addressOf(own.self).busPort === address.busPort,
+    );
   }).length;
 }
 
