@@ -217,7 +217,7 @@ export class Leader {
 
   /** The most urgent change that the record needs. */
   #changeOf(record: ShardRecord): Partial<ShardRecord> | null {
-    if (this.wantsOff && this.moves.isIdle) return { phase: 'off' };
+    if (this.wantsOff && this.moves.mayTurnOff(record)) return { phase: 'off' };
     const members = this.#wantedMembers(record);
     if (differ(members, record.members)) return { members, formerKeepers: [] };
     if (record.formerKeepers.length > 0) return { formerKeepers: [] };

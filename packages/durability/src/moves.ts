@@ -50,6 +50,16 @@ export class Moves {
     return this.#offer === null && this.note === null && this.#adopted === null;
   }
 
+  /** Until step 4, a failover at the source claims the slots in gossip again, and only a target in the mode takes them back. @internal */
+  mayTurnOff(record: ShardRecord): boolean {
+    const { registers, facts } = this.#context;
+    const { lineage, generation, phase } = record;
+    const givesToThis = ({ move }: ShardRecord): boolean =>
+      move?.target.lineage === lineage && move.target.generation === generation;
+    const hasItsSlots = phase !== 'on' || facts.slots().includes(registers.slotsOf(record));
+    return this.isIdle && hasItsSlots && !registers.live.some(givesToThis);
+  }
+
   /** This shard as a party to a new move; null if it cannot begin one now. */
   get #party(): Party | null {
     const { record, proposal, wantsOff } = this.#leader;

@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 814_000_408,
+    settings: { judge: 'durable', cache: true, configured: true },
+    what: 'N4: a target turned the mode off during a failover at the source, and the slot had no owner',
+  },
+  {
     seed: 815_000_003,
     settings: { judge: 'nodes', configured: true },
     what: 'L1: false claims left two nodes with addresses of each other at which nothing answered',
