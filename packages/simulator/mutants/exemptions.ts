@@ -88,7 +88,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
       ),
       before(
         'server/src/role-changes.ts',
-        "break; case 'pauseWrites':",
+        'if (unfinished.length === 0) break;',
         'this.slotsLost(this.#parts.server.cluster.core.topology.moved ?? [], true);',
       ),
     ],
