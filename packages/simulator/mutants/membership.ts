@@ -113,7 +113,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
       {
         file: 'gossip/src/addresses/relocation.ts',
         find: 'else if (isClaimed && isGone(context, node)) {',
-        replace: 'else if (false) {',
+        replace: 'else if (Boolean(false)) {',
       },
     ],
     options: operated(5000, 'move'),
