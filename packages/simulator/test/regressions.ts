@@ -35,7 +35,7 @@ const BUGS: readonly Regression[] = [
   },
   {
     seed: 808_000_069,
-    settings: { join: true, configured: true },
+    settings: { join: true },
     what: 'F6: replicas that were leaving kept two empty primaries from forming a shard',
   },
   {
