@@ -28,15 +28,20 @@ export interface PrimaryInfo {
   readonly durable?: DurableState;
 }
 
+/** The tool also looks for an unfinished restore, which no survey shows. */
+export interface ToolFinding extends Omit<Finding, 'code'> {
+  readonly code: Finding['code'] | 'RESTORE_UNFINISHED';
+}
+
 export interface HealthReport {
   readonly status: 'ok' | Finding['severity'];
   /** Those that answer. */
   readonly primaries: readonly PrimaryInfo[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ToolFinding[];
   /** The messages of the failures. */
   readonly problems: readonly string[];
   /** Findings that do not count for the status. Missing if there are none. */
-  readonly notes?: readonly Finding[];
+  readonly notes?: readonly ToolFinding[];
   /** Only of a single shard: how often each command has crossed slots since the primary's start. */
   readonly crossSlotCalls?: Readonly<Record<string, number>>;
   /** Missing if the nodes have only bundled extensions. */
@@ -49,7 +54,7 @@ export interface HealthReport {
  */
 export function healthReportOf(
   nodes: readonly SurveyedNode[],
-  all: readonly Finding[],
+  all: readonly ToolFinding[],
   isPlacementStrict = false,
 ): HealthReport {
   const notes = all.filter(
@@ -129,7 +134,7 @@ export function healthLines(report: HealthReport): string[] {
       .join('  ')
       .trimEnd(),
   );
-  const linesOf = (kind: string, { message, advice }: Finding) => [
+  const linesOf = (kind: string, { message, advice }: ToolFinding) => [
     `${kind}: ${message}`,
     `         ${advice}`,
   ];

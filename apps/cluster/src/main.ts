@@ -18,7 +18,7 @@ import { MigrationError, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { runSchedule } from './backup-schedule.ts';
 import { UsageError } from './errors.ts';
-import { healthReportOf } from './health-report.ts';
+import { healthReportOf, type ToolFinding } from './health-report.ts';
 import { accessTo, TIME } from './import/wires.ts';
 import {
   parseToolOptions,
@@ -112,7 +112,7 @@ async function check(
   command: Extract<ToolCommand, { name: 'check' }>,
 ): Promise<number> {
   const nodes = await runner.run(admin.survey());
-  const findings = checkHealth(nodes, command);
+  const findings: ToolFinding[] = checkHealth(nodes, command);
   // A shard that is down would keep the question waiting.
   const isServing = findings.every(({ severity }) => severity !== 'failure');
   const restore = isServing ? await unfinishedRestore({ admin, runner }, nodes) : null;

@@ -39,8 +39,6 @@ export type FindingCode =
   | 'EXTENSIONS_DIFFER'
   /** The RDB file, the append-only file, nodes.conf, or the file of users or functions cannot be written. */
   | 'SAVE_FAILING'
-  /** A restore is running, or was interrupted. Only `slotmesh check` looks for it. */
-  | 'RESTORE_UNFINISHED'
   /** A node with `--join` cannot take its next step yet. */
   | 'AUTOMATION_WAITS'
   /** A shard refuses commands on keys until the cut-over of its import. */
