@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 819_000_040,
+    settings: { judge: 'nodes', configured: true },
+    what: 'A3: a request for votes that waited for a save outlasted a hard reset',
+  },
+  {
     seed: 814_000_408,
     settings: { judge: 'durable', cache: true, configured: true },
     what: 'N4: a target turned the mode off during a failover at the source, and the slot had no owner',

@@ -80,6 +80,11 @@ export class Outbox implements EffectSink<ClusterEffect> {
         case 'emptyData':
           this.#actions.role(effect);
           break;
+        case 'disconnect':
+          // A reset closes all links, and the next save no longer has the epoch that was promised.
+          this.#promised = this.#promised.filter((one) => one.effect.link !== effect.link);
+          this.#actions.link(effect);
+          break;
         default:
           if (!saves || !isPromise(effect)) this.#actions.link(effect);
           else if (position !== null) this.#promised.push({ effect, position });
