@@ -68,7 +68,7 @@ function tableBytes(node: SimulatedNode): number {
   return (node.disk.read(NODES_FILE)?.length ?? 0) - tombstones.length;
 }
 
-/** Each removed shard may leave one tombstone. */
+/** Each removed or interrupted shard may leave one tombstone. */
 export function surplusTombstones(world: ClusterWorld, removedCount: number): Verdict {
   const count = Math.max(...world.upNodes().map((node) => tombstonesOf(node).length));
   return count > removedCount ? `${removedCount} removed shards have left ${count} records` : null;

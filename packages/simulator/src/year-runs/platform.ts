@@ -18,10 +18,12 @@ export const READY_MS_MAX = 90_000;
 const SCALE_MS_MAX = 300_000;
 
 export class Platform {
-  removedShardCount = 0;
+  /** Shards that were removed, or that an incident has met before their first slot. */
+  endedShardCount = 0;
   readonly #world: ClusterWorld;
   readonly #pods: Pods;
   readonly #dice: Dice;
+  #isGrowing = false;
 
   constructor(world: ClusterWorld) {
     this.#world = world;
@@ -37,6 +39,13 @@ export class Platform {
         return !passesProbe(node) && `${index}: ${isUp ? server.notReadyReason : 'it is down'}`;
       });
     return { rule: 'Y1', withinMs: READY_MS_MAX, ask };
+  }
+
+  /** To be called before an incident. `scale` does not wait for new shards, and one that is interrupted begins again with a new record. */
+  noteUnfinishedShards(): void {
+    const owners = this.#world.upNodes().filter(({ topology }) => topology.isVoter(topology.self));
+    if (owners.length < (this.#pods.record?.shards ?? 0) && this.#isGrowing) this.endedShardCount++;
+    else this.#isGrowing = false;
   }
 
   *rollOut(): Story {
@@ -79,7 +88,8 @@ export class Platform {
   /** Starts the pods that the shape needs, and deletes the others with their volumes when the command has succeeded. */
   *scale(shape: Shape): Story {
     const [world, pods] = [this.#world, this.#pods];
-    this.removedShardCount += Math.max(0, (pods.record?.shards ?? 0) - shape.shards);
+    this.endedShardCount += Math.max(0, (pods.record?.shards ?? 0) - shape.shards);
+    this.#isGrowing = shape.shards > (pods.record?.shards ?? 0);
     const count = shape.shards * (shape.replicas + 1);
     let isDone = false;
     const planned = (plan: string) => {

@@ -57,7 +57,7 @@ export class YearRun {
   *audit(): Story {
     yield* this.#clients.checkAll();
     const verdict =
-      this.#growth.verdict() ?? surplusTombstones(this.#world, this.#platform.removedShardCount);
+      this.#growth.verdict() ?? surplusTombstones(this.#world, this.#platform.endedShardCount);
     if (verdict !== null) throw new InvariantError('Y3', -1, verdict);
   }
 
@@ -74,6 +74,7 @@ export class YearRun {
       for (let i = 0; i < 3; i++) clients.act();
       yield dice.below(20);
       world.note('incident', `day ${number}: ${incident.kind}`);
+      this.#platform.noteUnfinishedShards();
       yield* this.#play(incident);
       countUp(this.outcomes, incident.kind);
     }
