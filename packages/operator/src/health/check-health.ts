@@ -85,7 +85,10 @@ function silentNode(node: SurveyedNode, nodes: readonly SurveyedNode[]): Finding
 }
 
 function clusterDown(live: readonly LiveNode[]): Finding[] {
-  const down = live.filter((node) => !isServing(node));
+  // A primary refuses keys until the founding has ended, although it reports `cluster_state:ok`.
+  const isFounding = ({ slots, report }: LiveNode): boolean =>
+    slots.count > 0 && report.info.get('join_state') === 'founding';
+  const down = live.filter((node) => !isServing(node) || isFounding(node));
   if (down.length === 0) return [];
   return [
     {

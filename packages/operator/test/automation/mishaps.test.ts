@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Contact } from '../../src/automation/census.ts';
 import { decideAsBlank } from '../../src/automation/founding.ts';
+import { checkHealth } from '../../src/index.ts';
 import {
   awaitReady,
   DURABLE,
@@ -125,4 +126,16 @@ it.each([
   const seeds = [{ entry, addresses: contacts.map(({ address }) => address) }];
   const shape = { shards: 1, replicas: 2 };
   expect(decideAsBlank(contacts[0], seeds, { contacts, gaps: [] }, shape).kind).toBe(kind);
+});
+
+it('check does not pass while the primary has not ended the founding', () => {
+  const site = joined(1, 2, STORE);
+  const nodes = site.run(site.admin().nodes());
+  const codes = () => checkHealth(nodes).map(({ code }) => code);
+  expect(codes()).not.toContain('CLUSTER_DOWN');
+  for (const { report } of nodes) {
+    expect(report!.info.get('join_state')).toBe('member');
+    (report!.info as Map<string, string>).set('join_state', 'founding');
+  }
+  expect(codes()).toContain('CLUSTER_DOWN');
 });
