@@ -9,7 +9,6 @@ import { useLatin1Codec } from '@slotmesh/resp';
 import { type Config, endsProcess, type HostFiles, type HostTime, Server } from '@slotmesh/server';
 import { queued } from '../host/disk-queue.ts';
 import { NodeFiles } from '../host/files.ts';
-import { NodeFolders } from '../host/folders.ts';
 import { fastestLatin1 } from '../host/latin1.ts';
 import { compactIfGrown } from './compaction.ts';
 import { markEmbeddedFolder } from './embedded-folder.ts';
@@ -54,7 +53,7 @@ export class GuestNode {
     };
     this.time = time;
     this.#hasFolder = files === undefined && wrapFiles === undefined;
-    const ownFiles = files?.(time) ?? new NodeFiles(new NodeFolders({ writesInline: true }));
+    const ownFiles = files?.(time) ?? new NodeFiles();
     useLatin1Codec(fastestLatin1());
     this.server = new Server({
       config,

@@ -11,31 +11,14 @@ import { queued, queuedFileSystem } from './disk-queue.ts';
 
 /** Node.js refuses to write 2 GiB or more in one call. */
 const WRITE_BYTES_MAX = 2 ** 30;
-/** A longer write takes more time than the detour through another thread. */
-const INLINE_BYTES_MAX = 64 * 1024;
 /** Without O_APPEND, with which Linux ignores the position of a write. */
 const OPEN_FLAGS = fs.constants.O_WRONLY | fs.constants.O_CREAT;
 
 const open = promisify(fs.open);
 const truncate = promisify(fs.ftruncate);
 const close = promisify(fs.close);
-const RESOLVED = Promise.resolve();
-
-export interface FolderOptions {
-  /**
-   * Short writes are made in this thread, and their `done` is the next microtask. That is several times faster for a caller that awaits
-   * each write, but a disk that hangs then stops the thread.
-   */
-  readonly writesInline?: boolean;
-}
 
 export class NodeFolders implements HostFolders {
-  readonly #writesInline: boolean;
-
-  constructor({ writesInline = false }: FolderOptions = {}) {
-    this.#writesInline = writesInline;
-  }
-
   list(folder: string): readonly FolderEntry[] | null {
     try {
       return fs.readdirSync(folder).flatMap((name) => {
@@ -78,7 +61,7 @@ export class NodeFolders implements HostFolders {
     keepBytes: number,
     done: (file: AppendFile | null, failure: FileFailure | null) => void,
   ): void {
-    openAppendFile(path, keepBytes, this.#writesInline).then(
+    openAppendFile(path, keepBytes).then(
       (file) => done(file, null),
       (failure: FileFailure) => done(null, failure),
     );
@@ -103,16 +86,12 @@ function syncName(path: string): Promise<void> {
   return attempt('fsync directory', path, () => queuedFileSystem.syncDirectory(dirname(path)));
 }
 
-async function openAppendFile(
-  path: string,
-  keepBytes: number,
-  writesInline: boolean,
-): Promise<AppendFile> {
+async function openAppendFile(path: string, keepBytes: number): Promise<AppendFile> {
   const descriptor = await queued(() => open(path, OPEN_FLAGS, 0o644)).catch((error: unknown) => {
     throw new FileError('open', path, error);
   });
   inheritOwner(path);
-  const file = new NodeAppendFile(path, descriptor, writesInline);
+  const file = new NodeAppendFile(path, descriptor);
   try {
     await attempt('write', path, () => queued(() => truncate(descriptor, keepBytes)));
     await syncName(path);
@@ -126,32 +105,26 @@ async function openAppendFile(
 class NodeAppendFile implements AppendFile {
   readonly #path: string;
   readonly #descriptor: number;
-  readonly #writesInline: boolean;
   #inFlight = 0;
   #isClosed = false;
 
-  constructor(path: string, descriptor: number, writesInline: boolean) {
+  constructor(path: string, descriptor: number) {
     this.#path = path;
-    this.#writesInline = writesInline;
     this.#descriptor = descriptor;
   }
 
   write(position: number, bytes: Uint8Array, done: FileDone): void {
     if (this.#isClosed) return;
-    // The kernel may block a write until a running fsync has ended.
-    const isInline = this.#writesInline && this.#inFlight === 0 && bytes.length <= INLINE_BYTES_MAX;
     this.#inFlight++;
-    const count = isInline ? this.#writeInline(position, bytes) : 0;
-    if (count === bytes.length) void RESOLVED.then(() => this.#ended('write', null, done));
-    else this.#writeFrom(count, position, bytes, done);
+    this.#writeFrom(0, position, bytes, done);
   }
 
-  /** Returns how many bytes are written. The attempt to write the rest reports a failure. */
-  #writeInline(position: number, bytes: Uint8Array): number {
+  writeInline(position: number, bytes: Uint8Array): boolean {
+    if (this.#isClosed) return false;
     try {
-      return fs.writeSync(this.#descriptor, bytes, 0, bytes.length, position);
+      return fs.writeSync(this.#descriptor, bytes, 0, bytes.length, position) === bytes.length;
     } catch {
-      return 0;
+      return false;
     }
   }
 

@@ -86,6 +86,11 @@ export class WriterFence {
         open.sizeBytesMax = Math.max(open.sizeBytesMax, position + bytes.length);
         file.write(position, bytes, done);
       },
+      writeInline: (position, bytes) => {
+        if (this.#checkForAppend() !== null) return false;
+        open.sizeBytesMax = Math.max(open.sizeBytesMax, position + bytes.length);
+        return file.writeInline?.(position, bytes) ?? false;
+      },
       sync: (done) => file.sync(done),
       close: () => {
         if (this.#files.delete(open)) closeSync(open.descriptor);

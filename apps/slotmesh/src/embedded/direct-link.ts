@@ -82,19 +82,14 @@ export class DirectLink implements Connection {
       else if (!this.#isWriteDue) {
         this.#isWriteDue = true;
         // Calls that the program starts together share one write.
-        void RESOLVED.then(this.#startWrite);
+        void RESOLVED.then(this.#writeAndFlush);
       }
     });
   }
 
-  /** A guest's files report a short write in the next microtask, so the flush follows that report. */
-  readonly #startWrite = (): void => {
+  readonly #writeAndFlush = (): void => {
     this.#isWriteDue = false;
     this.#node.run(() => this.#node.server.turn.settle());
-    void RESOLVED.then(this.#flush);
-  };
-
-  readonly #flush = (): void => {
     if (this.#node.server.turn.isSettled) this.#node.run(() => this.client.flush());
   };
 

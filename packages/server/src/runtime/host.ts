@@ -248,6 +248,12 @@ export interface AppendFile {
    */
   write(position: number, bytes: Uint8Array, done: FileDone): void;
   /**
+   * Writes in the calling thread, while no operation is in flight. False: not all bytes are written, and {@link write} has to
+   * repeat them or report why it cannot.
+   * @internal
+   */
+  writeInline?(position: number, bytes: Uint8Array): boolean;
+  /**
    * Makes the writes durable that had finished before this call (fdatasync). After a failure the kernel may have dropped them, although
    * they can still be read: a later sync covers them only if they are written again.
    */

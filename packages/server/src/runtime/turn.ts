@@ -3,7 +3,7 @@
 //   1. Clients whose wait has ended run the commands that they had sent meanwhile. So a client that reads a reply of this turn cannot
 //      overtake those commands. redis-server keeps the same order.
 //   2. The cluster's rules settle: a save of nodes.conf starts if the table has changed.
-//   3. The writes start for the append-only file.
+//   3. The writes start for the append-only file. A write in this thread may stall, so it follows step 4.
 //   4. Replicas are sent the writes.
 //   5. Everything else that was written leaves: replies, and messages of the cluster.
 //

@@ -1,5 +1,5 @@
-// Hot path (per write command and per turn). Appends to one incremental file, off the event loop. One write and one fsync are in
-// flight at most; what arrives meanwhile goes with the next one (group commit).
+// Hot path (per write command and per turn). Appends to one incremental file: inline while the disk is idle and quick, otherwise off
+// the event loop. One write and one fsync are in flight at most; what arrives meanwhile goes with the next one (group commit).
 //
 // Bytes stay in memory until they are synced. After a failed fsync the kernel may have dropped them, and a second fsync would
 // succeed without them. So after any failure all unsynced bytes are written again, to the same place.
@@ -7,6 +7,7 @@
 import type { AofHistory, AofWriter, SealFacts } from '@slotmesh/aof';
 import type { Arguments } from '@slotmesh/resp';
 import type { AppendFile, FileDone, FileFailure, HostTime } from '../../runtime/host.ts';
+import { INLINE_BYTES_MAX, InlineWrites } from './inline-writes.ts';
 
 const RETRY_MS = 1000;
 /** An idle file follows the replication offset at most this often. */
@@ -34,6 +35,8 @@ export interface AppenderOwner {
   readonly writeDelayMs: number;
   /** The replication history of the data as they are now. */
   history(): AofHistory | null;
+  /** Has the present file flushed at the end of this turn. */
+  schedule(): void;
   /** A write or an fsync has ended. */
   progressed(appender: Appender): void;
   failed(failure: FileFailure): void;
@@ -63,6 +66,8 @@ export class Appender {
   readonly #owner: AppenderOwner;
   readonly #file: AppendFile;
   readonly #writer: AofWriter;
+  /** Null if the host cannot write inline. */
+  readonly #inline: InlineWrites | null;
   readonly #firstPosition: number;
   readonly #pieces: Piece[] = [];
   /** How many of the pieces are written. */
@@ -89,6 +94,7 @@ export class Appender {
     this.#owner = owner;
     this.#file = file;
     this.#writer = writer;
+    this.#inline = file.writeInline === undefined ? null : new InlineWrites(owner.time);
     this.#firstPosition = position;
     this.writtenPosition = position;
     this.syncedPosition = position;
@@ -130,6 +136,30 @@ export class Appender {
     if (this.#unsealedSinceMs === Infinity) this.#unsealedSinceMs = this.#owner.time.monotonicMs();
     if (timeMs !== null) this.#writer.timestamp(timeMs);
     this.#writer.command(database, args);
+  }
+
+  /** There are commands, and they can be written inline as soon as no fsync runs: the kernel may block a write during one. */
+  get prefersInline(): boolean {
+    if (this.#inline === null || this.#isRetired || !this.#writer.hasCommands) return false;
+    if (this.#writtenCount < this.#pieces.length || this.failure !== null) return false;
+    if (this.#writer.unsealedBytes > INLINE_BYTES_MAX || this.#owner.writeDelayMs > 0) return false;
+    return this.#inline.areAllowed;
+  }
+
+  /** Like {@link flush}, but writes the commands before it returns if it can. */
+  flushInline(): void {
+    const pieces = this.#pieces;
+    if (!this.isSyncing && this.prefersInline) {
+      this.#seal({});
+      while (this.#writtenCount < pieces.length) {
+        const piece = pieces[this.#writtenCount];
+        if (!this.#file.writeInline?.(piece.at, piece.bytes)) break;
+        this.#written(piece);
+      }
+      this.#inline?.ended(this.#sealedMs, true);
+    }
+    this.flush();
+    this.#owner.progressed(this);
   }
 
   /** Starts the next write and the next fsync, if they are due. To be called between commands only. */
@@ -249,14 +279,18 @@ export class Appender {
   }
 
   #writeNow(piece: Piece): void {
+    const startedMs = this.#owner.time.monotonicMs();
     this.#file.write(piece.at, piece.bytes, (failure) => {
       this.#isWriting = false;
-      if (failure === null) {
-        this.#writtenCount++;
-        this.writtenPosition = Math.max(this.writtenPosition, piece.position);
-      }
+      this.#inline?.ended(startedMs, false);
+      if (failure === null) this.#written(piece);
       this.#ended(failure);
     });
+  }
+
+  #written({ position }: Piece): void {
+    this.#writtenCount++;
+    this.writtenPosition = Math.max(this.writtenPosition, position);
   }
 
   #isSyncDue(): boolean {
@@ -298,7 +332,9 @@ export class Appender {
       return;
     }
     if (failure === null) {
-      this.flush();
+      // Only the end of a turn writes inline.
+      if (this.prefersInline && this.#awaitedSync === null) this.#owner.schedule();
+      else this.flush();
       this.#owner.progressed(this);
       this.#notify(this.#syncedBytes, null);
       return;

@@ -4,7 +4,7 @@
 //   everysec   when it is written, so the death of the process loses nothing. If the fsyncs fall two seconds behind, when it is synced.
 //   no         when it is written.
 //
-// Only the clients that wait for a reply notice a slow disk. If too many bytes wait, writes are paused.
+// After its first slow write, only the clients that wait for a reply notice a slow disk. If too many bytes wait, writes are paused.
 // No reply waits for the writes of a replica, so it collects them until the next beat. That saves a seal and a thread's wake-up for each.
 
 import type { AofHistory } from '@slotmesh/aof';
@@ -144,20 +144,34 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
 
   command(database: number, args: Arguments): void {
     this.position++;
-    const { clocks, turn } = this.#parts;
+    const { clocks } = this.#parts;
     this.appender?.command(database, args, this.hasTimestamps ? clocks.wallMs() : null);
-    if (this.isPending) return;
+    if (!this.isPending) this.schedule();
+  }
+
+  schedule(): void {
     this.isPending = true;
-    turn.schedule();
+    this.#parts.turn.schedule();
   }
 
   settle(): void {
     this.isPending = false;
-    if (!this.#collects) this.appender?.flush();
+    if (this.appender !== null && !this.#collects) this.#flush(this.appender);
     this.#parts.heartbeat.noteEvent();
     if (this.#isPaused || this.unsyncedBytes <= UNSYNCED_BYTES_MAX) return;
     if (this.#parts.isReplica()) this.#parts.overflowed();
     else this.#pause(true);
+  }
+
+  #flush(appender: Appender): void {
+    const { prefersInline, isSyncing } = appender;
+    // These replies need the next fsync anyway, so all commands until then share one seal and one write.
+    if (prefersInline && isSyncing && this.policy === 'always') return;
+    if (prefersInline && !isSyncing) {
+      // The replicas go first. If the disk hangs, one of them takes over, and this node may still acknowledge the writes afterwards.
+      this.#parts.turn.settle();
+      appender.flushInline();
+    } else appender.flush();
   }
 
   get #collects(): boolean {
@@ -200,8 +214,7 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
       if (!this.#parts.isReplica()) return 1;
       this.#heldPosition = Math.max(this.#heldPosition, position);
     } else return 0;
-    this.isPending = true;
-    this.#parts.turn.schedule();
+    this.schedule();
     return 1;
   }
 
