@@ -109,6 +109,8 @@ export interface SimulationOptions {
   readonly cache?: boolean;
   /** The seed draws directives, limits and settings of the proxy, and the run ends with a restart: docs/configuration.md. */
   readonly configured?: boolean;
+  /** Nodes can write their append-only files in the main thread, where a slow disk stalls them. By default in most runs with drawn faults. */
+  readonly inlineWrites?: boolean;
   /** The applications of the judge `clients` also use JSON and Bloom filters. By default they do in a quarter of the configured runs. */
   readonly extensions?: boolean;
   /** Further directives of every node. The seed draws no other values for them. */
@@ -162,6 +164,7 @@ export const OPTION_RULES: OptionRules<SimulationOptions> = {
   singleShard: option.flag,
   cache: option.flag,
   configured: option.flag,
+  inlineWrites: option.flag,
   extensions: option.flag,
   directives: option.nested({}),
   applications: option.nested({}),

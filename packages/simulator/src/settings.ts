@@ -76,6 +76,7 @@ export function optionsOf(
     masked: [],
     // A run whose faults are composed by hand, such as a script or a benchmark, keeps the defaults.
     configured: overrides.configured ?? overrides.faults === undefined,
+    inlineWrites: overrides.faults === undefined && draw('inline writes').chance(0.8),
   };
   return judgeOf(overrides).settings(drawn, overrides, registry, mayReplicate);
 }
@@ -154,6 +155,7 @@ export interface Settings
       | 'singleShard'
       | 'cache'
       | 'configured'
+      | 'inlineWrites'
       | 'extensions'
     >
   > {

@@ -86,7 +86,7 @@ const IMPORTED = [
 /** mutants.test.ts runs the store, with and without a planted fault. An even seed also changes the number of shards. */
 const SHORT_YEAR: SeedTask = { seed: 2, settings: { year: 'cache', days: 12 }, base: {} };
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => {
-  return { seed, settings: { configured: false, ...settings }, base: {} };
+  return { seed, settings: { configured: false, inlineWrites: false, ...settings }, base: {} };
 });
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 

@@ -163,6 +163,7 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       'extensions',
     ),
     flag('configured', "'off': no drawn directives and no last restart", SWITCH, 'configured'),
+    flag('inline-writes', "'off': only a thread writes files; or 'on'", SWITCH, 'inlineWrites'),
     flag('replicas', "'off': there are none; or 'on': as drawn", SWITCH, 'replicas'),
     flag('faults', "exactly these faults, or 'none'", NAMES, 'faults'),
     flag('operators', "exactly these actions of operators, or 'none'", NAMES, 'operators'),

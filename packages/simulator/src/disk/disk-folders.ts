@@ -18,17 +18,30 @@ import {
   replacing,
   type Steps,
   syncingName,
+  unlessFailing,
   writing,
 } from './steps.ts';
 import { type DiskOperation, folderOf, type VirtualDisk } from './virtual-disk.ts';
 
+/** Any system call may take this long on a sound disk. An inline write counts it as part of its turn. */
+const MOMENT_MS = 1;
+
+/** The thread that makes inline writes. */
+export interface MainThread {
+  work(forMs: number): void;
+  /** It runs nothing after this turn, until the returned function is called. */
+  block(): () => void;
+}
+
 export class DiskFolders implements HostFolders {
   readonly #disk: VirtualDisk;
   readonly #time: HostTime;
+  readonly #thread: MainThread | null;
   #temporaries = 0;
 
-  /** `time` is the process: when it ends, its operations stay half done. */
-  constructor(disk: VirtualDisk, time: HostTime) {
+  /** `time` is the process: when it ends, its operations stay half done. Without `thread`, nothing is written inline. */
+  constructor(disk: VirtualDisk, time: HostTime, thread: MainThread | null = null) {
+    this.#thread = thread;
     this.#disk = disk;
     this.#time = time;
     disk.wallMs = () => time.wallMs();
@@ -97,7 +110,14 @@ export class DiskFolders implements HostFolders {
         if (!isClosed) done(failure);
       });
     };
+    const thread = this.#thread;
     return {
+      ...(thread !== null && {
+        writeInline: (position: number, bytes: Uint8Array): boolean => {
+          if (inFlight.size > 0) throw new Error('an inline write beside an operation in flight');
+          return !isClosed && !this.#stalls(thread) && this.#writeOnce(file, position, bytes);
+        },
+      }),
       write: (position, bytes, done) =>
         run('write', writing(this.#disk, file, bytes, position), done),
       sync: (done) => run('sync', this.#syncing(file, file.syncPoint()), done),
@@ -105,6 +125,28 @@ export class DiskFolders implements HostFolders {
         isClosed = true;
       },
     };
+  }
+
+  /** A turn cannot be suspended. So the thread stalls after it, and the write counts as not done, which holds its replies back. */
+  #stalls(thread: MainThread): boolean {
+    const { faults } = this.#disk;
+    let unblock = (): void => undefined;
+    if (faults.hangs?.('write', () => unblock())) {
+      unblock = thread.block();
+      return true;
+    }
+    const delayMs = faults.delayMs('write');
+    if (delayMs <= MOMENT_MS) return false;
+    thread.work(delayMs);
+    return true;
+  }
+
+  #writeOnce(file: SectorFile, position: number, bytes: Uint8Array): boolean {
+    let count = 0;
+    unlessFailing(() => {
+      count = this.#disk.write(file, bytes, position);
+    });
+    return count === bytes.length;
   }
 
   /** As `HostFiles.replace`. */

@@ -8,7 +8,7 @@ import {
   type VirtualTime,
 } from '@slotmesh/memory-host';
 import type { ByteSource, FileFailure, HostTime, Timer } from '@slotmesh/server';
-import { DiskFolders } from '../disk/disk-folders.ts';
+import { DiskFolders, type MainThread } from '../disk/disk-folders.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
 import type { VirtualDisk } from '../disk/virtual-disk.ts';
 import { NODES_FILE, type SimNode } from './contract.ts';
@@ -74,6 +74,7 @@ export interface NodeFilesParts {
   readonly secrets?: () => string;
   /** The process that uses the files. */
   readonly time: HostTime;
+  readonly thread?: MainThread | null;
   /** Called as soon as this is certainly the content of nodes.conf. */
   readonly saved: (bytes: Uint8Array) => void;
 }
@@ -82,8 +83,8 @@ export interface NodeFilesParts {
 class NodeFolders extends DiskFolders {
   readonly #dataDisk: NodeDisk;
 
-  constructor({ appendDisk, dataDisk, time }: NodeFilesParts) {
-    super(appendDisk, time);
+  constructor({ appendDisk, dataDisk, time, thread }: NodeFilesParts) {
+    super(appendDisk, time, thread);
     this.#dataDisk = dataDisk;
   }
 

@@ -215,6 +215,7 @@ export class SimulatedNode implements SimNode {
       files: new NodeFiles({
         ...{ disk: this.disk, dataDisk: this.dataDisk, time: program },
         appendDisk: this.appendDisk,
+        thread: options.inlineWrites ? this : null,
         secrets: () => this.secrets.map(secretOf).join('\n'),
         saved: (bytes) => {
           this.#savedBytes = bytes;
@@ -311,16 +312,22 @@ export class SimulatedNode implements SimNode {
    * caught up: so the end of its turn, and with that its replies, come then.
    */
   work(forMs: number): void {
-    const { program } = this.#current;
     this.#world.tell('worked', this, forMs);
+    const unblock = this.block();
+    this.#world.after(this.#current.program.work(forMs), unblock);
+  }
+
+  /** The process handles nothing after this turn, until the returned function is called. */
+  block(): () => void {
+    const { program } = this.#current;
     this.#works++;
     program.pause();
-    this.#world.after(program.work(forMs), () => {
+    return () => {
       if (program.isOver) return;
       this.#works--;
       this.workEndMs = this.#world.time.nowMs;
       if (!this.isPaused) program.resume();
-    });
+    };
   }
 
   // ---- its state ---------------------------------------------------------------------------------------------------
