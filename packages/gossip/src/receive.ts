@@ -96,6 +96,9 @@ function receiveHeld(context: GossipContext, link: LinkId, sender: NodeIndex): v
   const id = context.topology.idOf(sender);
   for (const message of context.held.take(link)) {
     const { header } = message;
+    // A step-down is over once its sender follows another node, which this node may have learned on its own link meanwhile.
+    if (message.kind === 'fail' && message.node === id && context.topology.isReplica(sender))
+      continue;
     if (header?.sender === id) receiveBelieved(context, link, sender, message, header);
   }
 }
