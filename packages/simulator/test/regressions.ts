@@ -14,6 +14,16 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 832_000_016,
+    settings: { judge: 'nodes', configured: true },
+    what: 'L5: a step-down that had waited for the proof of its link marked a replica as failed',
+  },
+  {
+    seed: 832_500_005,
+    settings: { join: true, inlineWrites: true },
+    what: 'F6: a returned node that had to leave never became ready, so the missing pod was not started',
+  },
+  {
     seed: 819_000_040,
     settings: { judge: 'nodes', configured: true },
     what: 'A3: a request for votes that waited for a save outlasted a hard reset',

@@ -120,9 +120,17 @@ export function release(node: LiveNode, nodes: readonly LiveNode[]): Step {
 /** A newcomer becomes ready when the cluster could lose the next node. */
 export const admitNewcomers: Rule = (situation) => {
   if (situation.hasAbsentKeeper || replacedNodes(situation).length > 0) return [];
+  const hasAllCopies = situation.owners.every(
+    (primary) =>
+      situation.replicasOf(primary).filter((node) => situation.hasData(node)).length >=
+      situation.record.replicas,
+  );
+  // A node that leaves takes no place. A supervisor that starts one node at a time would wait for it, and never start the one that does.
+  const isSpared = (node: LiveNode): boolean =>
+    situation.isLeaving(node) ? hasAllCopies : situation.isStaffed;
   return situation.live
     .filter(isNewcomer)
-    .filter((node) => (situation.isPlaced(node) ? situation.hasData(node) : situation.isStaffed))
+    .filter((node) => (situation.isPlaced(node) ? situation.hasData(node) : isSpared(node)))
     .map((node) => send(`Declare ${node.name} ready`, node, automationOrder('ADMIT')));
 };
 
