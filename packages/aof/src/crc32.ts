@@ -17,15 +17,25 @@ for (let i = 256; i < TABLES.length; i++) {
   TABLES[i] = (TABLES[i - 256] >>> 8) ^ TABLES[TABLES[i - 256] & 0xff];
 }
 
-/** Continues the checksum `previous` over more bytes. The result is unsigned. */
-export function crc32(previous: number, bytes: Uint8Array): number {
-  if (bytes.length <= SHORT_BYTES_MAX) return shortCrc32(previous, bytes, 0, bytes.length);
+/** Continues the checksum `previous` over `bytes[start, end)`. The result is unsigned. */
+export function crc32(
+  previous: number,
+  bytes: Uint8Array,
+  start = 0,
+  end: number = bytes.length,
+): number {
+  if (end - start <= SHORT_BYTES_MAX) return shortCrc32(previous, bytes, start, end);
+  const kernels = kernelsFor(end - start);
+  if (kernels !== null) {
+    const state = { high: 0, low: ~previous };
+    const stop = kernels.crc(32, state, bytes, start, end);
+    return shortCrc32(~state.low, bytes, stop, end);
+  }
   const tables = TABLES;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const state = { high: 0, low: ~previous };
-  let at = kernelsFor(bytes.length)?.crc(32, state, bytes, 0, bytes.length) ?? 0;
-  let crc = state.low;
-  for (const last = bytes.length - 8; at <= last; at += 8) {
+  let at = start;
+  let crc = ~previous;
+  for (const last = end - 8; at <= last; at += 8) {
     const low = crc ^ view.getInt32(at, true);
     const high = view.getInt32(at + 4, true);
     crc =
@@ -38,10 +48,10 @@ export function crc32(previous: number, bytes: Uint8Array): number {
       tables[256 + ((high >>> 16) & 0xff)] ^
       tables[high >>> 24];
   }
-  return shortCrc32(~crc, bytes, at, bytes.length);
+  return shortCrc32(~crc, bytes, at, end);
 }
 
-/** The same over `bytes[start, end)`, byte by byte. */
+/** The same, byte by byte. */
 export function shortCrc32(
   previous: number,
   bytes: Uint8Array,

@@ -244,7 +244,7 @@ export class AofWriter {
     const { bytes, at, length } = blocks;
     this.position += length;
     this.sealedCount = this.addedCount;
-    const checksum = crc32(this.#seed, bytes.subarray(at - length, at));
+    const checksum = crc32(this.#seed, bytes, at - length, at);
     blocks.at = writeSeal(bytes, at, this.#sealOf(length, checksum, facts));
     this.position += blocks.at - at;
     return blocks.take(blocks.length, this.position);
