@@ -4,7 +4,7 @@
 // the lock file was deleted. The other writer leaves one of two traces: its lock has replaced ours, or it has appended to
 // our append-only file. From then on every change of a file fails, so the server refuses writes as it does on a broken disk.
 
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { FileError, type FileSystem } from '@slotmesh/io';
 import { HeldLock } from '@slotmesh/io/internal';
 import type { AppendFile, FileDone, FileLock, HostFolders } from '@slotmesh/server';
@@ -13,6 +13,7 @@ import type { AppendFile, FileDone, FileLock, HostFolders } from '@slotmesh/serv
 const CHECK_INTERVAL_MS = 1;
 /** The lock files are read this often. In between, it is enough that they look untouched. */
 const READ_INTERVAL_MS = 100;
+const ONE_BYTE = new Uint8Array(1);
 
 /** An append-only file that is open, and the size that our own writes can have given it. */
 interface OpenFile {
@@ -125,7 +126,8 @@ export class WriterFence {
   #findTrace(isQuick: boolean): string | null {
     try {
       for (const { path, descriptor, sizeBytesMax } of this.#files) {
-        if (fstatSync(descriptor).size > sizeBytesMax) return path;
+        // Cheaper than fstat, whose result is five objects.
+        if (readSync(descriptor, ONE_BYTE, 0, 1, sizeBytesMax) > 0) return path;
       }
       for (const [lock, path] of this.#locks) {
         if (!(isQuick && lock.isUntouched) && lock.isTaken) return path;
