@@ -25,6 +25,31 @@ interface Row {
 
 const ROWS: readonly Row[] = [
   {
+    name: 'failed-inline-write-counts',
+    breaks: 'A write in the main thread counts although it has failed, or has taken only a part.',
+    edit: {
+      file: `${AOF}/appender.ts`,
+      find: 'if (!this.#file.writeInline?.(piece.at, piece.bytes)) break;',
+      replace: 'this.#file.writeInline?.(piece.at, piece.bytes);',
+    },
+    options: { ...runs(1, 'always', 'full-disk', 'kill'), inlineWrites: true },
+    foundBy: ['P6', 'P1', 'P2', 'P4', 'P5'],
+    seedsMean: 2,
+  },
+  {
+    name: 'joined-piece-looks-new',
+    breaks:
+      'Two batches that become one piece get the age of the later one, so a late fsync holds no reply back.',
+    edit: {
+      file: `${AOF}/appender.ts`,
+      find: 'Math.min(first.sinceMs, sinceMs)',
+      replace: 'sinceMs',
+    },
+    options: { ...runs(1, 'everysec', 'hanging-disk'), inlineWrites: true },
+    foundBy: ['P3'],
+    seedsMean: 3,
+  },
+  {
     name: 'reply-before-fsync',
     breaks: 'Under always, a write is acknowledged as soon as the kernel has it.',
     edit: {

@@ -25,6 +25,28 @@ interface Piece {
   readonly sinceMs: number;
 }
 
+/**
+ * Makes one piece of the last two, if they are adjacent in memory. Thousands of pieces that live until the next fsync would make each
+ * garbage collection take milliseconds.
+ */
+function joinLast(pieces: Piece[]): boolean {
+  const { length } = pieces;
+  if (length < 2) return false;
+  const first = pieces[length - 2];
+  const { bytes, endsBatch, position, sinceMs } = pieces[length - 1];
+  const { buffer, byteOffset, length: firstLength } = first.bytes;
+  if (bytes.byteOffset !== byteOffset + firstLength || bytes.buffer !== buffer) return false;
+  pieces.pop();
+  pieces[length - 2] = {
+    bytes: new Uint8Array(buffer, byteOffset, firstLength + bytes.length),
+    at: first.at,
+    endsBatch,
+    position,
+    sinceMs: Math.min(first.sinceMs, sinceMs),
+  };
+  return true;
+}
+
 export interface AppenderOwner {
   readonly time: HostTime;
   /** The least time between the starts of two fsyncs. */
@@ -156,6 +178,7 @@ export class Appender {
         if (!this.#file.writeInline?.(piece.at, piece.bytes)) break;
         this.#written(piece);
       }
+      if (this.#writtenCount === pieces.length && joinLast(pieces)) this.#writtenCount--;
       this.#inline?.ended(this.#sealedMs, true);
     }
     this.flush();
