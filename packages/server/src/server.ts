@@ -148,6 +148,7 @@ export class Server implements ServerParts {
       path: () => this.path('dbfilename'),
       isTorn: () => this.replication.isTorn,
       savedHistory: () => this.replication.savedHistory(),
+      commandCount: () => this.processor.stats.commandsProcessed,
       fileFields: () => (isBlank() ? [] : this.#appendOnly.rdbFields(keyCount())),
       changed: () => this.processor.stateChanged(),
     });

@@ -24,6 +24,7 @@ import { KeyPace, keyDelayMs } from './key-pace.ts';
 import { Save } from './save.ts';
 import { SaveRules } from './save-rules.ts';
 import { type AuxField, fieldsOf, historyOf } from './saved-history.ts';
+import { SliceBudget } from './slice-budget.ts';
 import { SnapshotBound, SnapshotBoundError } from './snapshot-bound.ts';
 
 const EVERYTHING: SnapshotContent = { data: true, functions: true, format: 'redis' };
@@ -63,6 +64,8 @@ export interface PersistenceParts {
   readonly fileFields?: () => readonly AuxField[];
   /** The data have a part of a transaction of the primary. They are saved only on request. */
   readonly isTorn: () => boolean;
+  /** How many commands the server has run. */
+  readonly commandCount?: () => number;
   /** Loading has begun or ended, or saves have begun or ceased to fail. */
   readonly changed: () => void;
 }
@@ -440,7 +443,10 @@ export class Persistence implements PersistencePort {
     const changes = keyspace.changeCount;
     const writer = this.#openDataFile(EVERYTHING, this.#parts.fileFields?.());
     if (!this.isEnding) this.#bound.watch('the save', writer);
-    const save = new Save(writer, host, this.keyDelayMs, done);
+    const { commandCount } = this.#parts;
+    const budget =
+      commandCount && where === 'background' ? new SliceBudget(host.time, commandCount) : undefined;
+    const save = new Save(writer, host, this.keyDelayMs, done, budget);
     save.isInBackground = where === 'background';
     this.#save = save;
     host.files.replace(this.#parts.path(), save, (failure) => {

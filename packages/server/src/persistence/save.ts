@@ -2,6 +2,7 @@
 
 import type { DatasetWriter } from '@slotmesh/commands/internal';
 import type { ByteSource, Host } from '../runtime/host.ts';
+import type { SliceBudget } from './slice-budget.ts';
 import { SnapshotSource } from './snapshot-source.ts';
 
 /** A save that is under way. */
@@ -24,11 +25,12 @@ export class Save implements ByteSource {
     host: Host,
     delayMs: () => number,
     done: (isSaved: boolean) => void,
+    budget?: SliceBudget,
   ) {
     this.writer = writer;
     this.startedMs = host.time.monotonicMs();
     this.whenOver = [done];
-    this.#source = new SnapshotSource(writer, host.time, delayMs);
+    this.#source = new SnapshotSource(writer, host.time, delayMs, budget);
   }
 
   get pauseMs(): number {

@@ -4,6 +4,7 @@
 import type { DatasetWriter } from '@slotmesh/commands/internal';
 import type { ByteSource, HostTime, PieceReader, TakePiece } from '../runtime/host.ts';
 import { KeyPace } from './key-pace.ts';
+import type { SliceBudget } from './slice-budget.ts';
 
 const SLICE_MS = 0.5;
 /** Entries between two looks at the clock: half a millisecond of work while the code is not compiled yet, a tenth of it later. */
@@ -26,12 +27,19 @@ export class SnapshotSource implements ByteSource {
   readonly #writer: SlicedWriter;
   readonly #pace: KeyPace;
   readonly #time: HostTime;
+  readonly #budget: SliceBudget | undefined;
   #hasMore = true;
   /** For the parts of a hurried call. */
   #joined: Uint8Array = NOTHING;
 
-  /** Takes an open snapshot over, and closes it at the end. */
-  constructor(writer: SlicedWriter, time: HostTime, keyDelayMs: () => number) {
+  /** Takes an open snapshot over, and closes it at the end. Without a budget it runs in every turn. */
+  constructor(
+    writer: SlicedWriter,
+    time: HostTime,
+    keyDelayMs: () => number,
+    budget?: SliceBudget,
+  ) {
+    this.#budget = budget;
     this.#writer = writer;
     this.#pace = new KeyPace(time, keyDelayMs);
     this.#time = time;
@@ -41,7 +49,11 @@ export class SnapshotSource implements ByteSource {
     const writer = this.#writer;
     this.pauseMs = this.#pace.pauseMs(writer.writtenKeys);
     if (this.pauseMs > 0) return NOTHING;
-    return writer.isHurried && !this.#pace.isSlowed ? this.#hurry() : this.#nextPart();
+    if (writer.isHurried && !this.#pace.isSlowed) return this.#hurry();
+    this.#budget?.begin();
+    const part = this.#nextPart();
+    this.pauseMs = this.#budget?.end() ?? 0;
+    return part;
   }
 
   /** Joins several parts, because the caller takes one piece per turn. */

@@ -7,6 +7,7 @@ import type { Arguments } from '@slotmesh/resp';
 import type { ByteSource, Host, HostTime } from '../../runtime/host.ts';
 import { newSeed } from '../../runtime/random.ts';
 import type { Persistence } from '../persistence.ts';
+import type { SliceBudget } from '../slice-budget.ts';
 import { type SlicedWriter, SnapshotSource } from '../snapshot-source.ts';
 
 /** Commands, in the form in which {@link SnapshotSource} takes the bytes of an RDB file. */
@@ -94,6 +95,7 @@ export interface BaseOptions {
   readonly nextSequence: number | undefined;
   /** The clock by which slices end. */
   readonly time: HostTime;
+  readonly budget?: SliceBudget | undefined;
 }
 
 export class BaseSource implements ByteSource {
@@ -104,13 +106,14 @@ export class BaseSource implements ByteSource {
   #isClosed = false;
 
   /** Opens a snapshot of the data as they are now. */
-  constructor(host: Host, persistence: Persistence, { isRdb, nextSequence, time }: BaseOptions) {
+  constructor(host: Host, persistence: Persistence, options: BaseOptions) {
+    const { isRdb, nextSequence, time, budget } = options;
     const fields: [string, string][] = [[BASE_FIELDS.timeMs, `${Math.floor(host.time.wallMs())}`]];
     if (nextSequence !== undefined) fields.push([BASE_FIELDS.nextSequence, `${nextSequence}`]);
     const writer = isRdb
       ? persistence.openBase(fields)
       : new CommandBytes(persistence.openCommands(), host, nextSequence);
-    this.#source = new SnapshotSource(writer, time, persistence.keyDelayMs);
+    this.#source = new SnapshotSource(writer, time, persistence.keyDelayMs, budget);
   }
 
   get pauseMs(): number {

@@ -16,6 +16,7 @@ import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { AppendFile, Host, HostTime } from '../../runtime/host.ts';
 import { newSeed } from '../../runtime/random.ts';
 import type { Persistence } from '../persistence.ts';
+import { SliceBudget } from '../slice-budget.ts';
 import type { Appender } from './appender.ts';
 import { BaseSource } from './base-source.ts';
 import type { Folder } from './folder.ts';
@@ -59,12 +60,21 @@ export class Rewrite {
 
   /** Returns the size of the base. After an error, the caller has to close an incremental file that is not listed. */
   *steps(): Steps<number> {
-    const { host, snapshotTime: time, persistence, path, folder, isRdb } = this.#parts;
+    const { host, snapshotTime: time, processor, persistence, path, folder, isRdb } = this.#parts;
     yield* folder.create();
     const next = path.isActive ? folder.nextIncremental() : null;
     const file = yield* this.#prepare(next);
     const previous = path.appender;
-    const source = new BaseSource(host, persistence, { isRdb, nextSequence: next?.sequence, time });
+    // A first base is urgent: until it is complete, no file has the data.
+    const budget = previous
+      ? new SliceBudget(host.time, () => processor.stats.commandsProcessed)
+      : undefined;
+    const source = new BaseSource(host, persistence, {
+      isRdb,
+      nextSequence: next?.sequence,
+      time,
+      budget,
+    });
     this.#base = source;
     try {
       const appender =
