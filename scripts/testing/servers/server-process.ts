@@ -51,8 +51,8 @@ export const NODE_TIMEOUT_MS = 2000;
 /** For clusters in which no test wants a node to fail: servers that get no processor time for seconds keep the cluster up. */
 export const PATIENT: readonly string[] = ['--cluster-node-timeout', '10000'];
 
-/** A busy node optimizes early, which costs a third of its CPU time in a test. Real benchmarks keep that. */
-const SHORT_LIFE_FLAGS = process.env.VITEST ? lateOptimization(20) : [];
+/** A node of a test ends before optimized code has paid for its compilation. Real benchmarks keep the defaults. */
+const SHORT_LIFE_FLAGS = process.env.VITEST ? lateOptimization(8) : [];
 
 const START_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 10_000;

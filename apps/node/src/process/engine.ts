@@ -25,14 +25,10 @@ const COLLECTOR_FLAGS = [
 ];
 
 /**
- * A command runs through many short functions, and by default the compiler stops inlining too early. But a mix of commands
- * is slow if its machine code exceeds the CPU's caches. These flags therefore limit inlining and turn off loop peeling.
+ * A mix of commands is slow if its machine code exceeds the CPU's caches, so loop peeling is off. Inlining and the time of optimization keep
+ * V8's defaults: more or earlier compiling gains little, and doubles the compiler's work whenever a new branch discards optimized code.
  */
-const COMPILER_FLAGS = [
-  '--max-inlined-bytecode-size=460',
-  '--max-inlined-bytecode-size-cumulative=3000',
-  '--no-turbo-loop-peeling',
-];
+const COMPILER_FLAGS = ['--max-inlined-bytecode-size=460', '--no-turbo-loop-peeling'];
 
 /**
  * A node without data and clients only gossips, which gains little from inlining. But while a cluster forms, the compiler would take
@@ -40,23 +36,15 @@ const COMPILER_FLAGS = [
  */
 const EMPTY_NODE_FLAGS = ['--max-inlined-bytecode-size=30'];
 
-/**
- * Node.js 20 has no mid-tier compiler, so code is slow until it is fully optimized. At the load of an application that takes minutes for
- * most commands. A quarter of the default budget shortens the wait. Later versions of V8 do not have this flag.
- */
-const EARLY_OPTIMIZATION_FLAGS = process.versions.v8.startsWith('11.3.')
-  ? ['--interrupt-budget=16000']
-  : [];
-
-/** A node that has run fewer commands is idle. With the smaller budget it would spend most of its CPU time on compiling its own upkeep. */
+/** A node without data that has run fewer commands is idle. */
 const BUSY_COMMANDS = 1000;
 
 /** Nearly all that loading allocates survives, so V8 would grow its heap as for heavy work. These flags prevent that, which saves 13 MB. */
 const LOADING_FLAGS = ['--semi-space-growth-factor=1', '--optimize-for-size'];
 const LOADED_FLAGS = ['--semi-space-growth-factor=2', '--no-optimize-for-size'];
 
-/** What a running node sets when it is empty, has data, and is busy. It never goes back. */
-const STAGES = [EMPTY_NODE_FLAGS, COMPILER_FLAGS, EARLY_OPTIMIZATION_FLAGS];
+/** What a running node sets when it is empty, and when it has data or is busy. It never goes back. */
+const STAGES = [EMPTY_NODE_FLAGS, COMPILER_FLAGS];
 let nextStage = 0;
 
 /** Stays like this in a program that only imports a node: V8's flags belong to that program. */
@@ -79,7 +67,7 @@ export async function loadTuned<Program>(load: () => Promise<Program>): Promise<
 
 /** To be called regularly with the number of commands that the node has run. */
 export function noteWork(commands: number, hasData: () => boolean): void {
-  const stage = commands >= BUSY_COMMANDS ? 2 : Number(hasData());
+  const stage = Number(commands >= BUSY_COMMANDS || hasData());
   while (nextStage <= stage) setFlags(STAGES[nextStage++]);
 }
 
