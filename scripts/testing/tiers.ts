@@ -117,6 +117,7 @@ if (process.env.SLOTMESH_TEST_MEDIUM !== 'quick') LONG.push(...MEDIUM);
 const FAILOVER = [
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
   'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,replicas,tls-mixed,upgrade}.test.ts',
+  'apps/node/test/persistence/hanging-disk.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'apps/slotmesh/test/deploy/scenes.test.ts',
   'apps/slotmesh/test/lost-writes/failovers.test.ts',

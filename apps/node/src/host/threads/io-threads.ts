@@ -106,6 +106,8 @@ export class IoThreads {
     if (!this.#links.includes(owner)) return;
     if (this.#ownClients > 0) this.#awaitFence(owner, this.#sendFence(owner, [owner]));
     else if (this.#links.length > 1) this.#sendFence(owner, this.#links);
+    // The main thread may stall in a write to the disk before its turn ends.
+    owner.channel.flush();
   }
 
   #sendFence(owner: ThreadLink, links: readonly ThreadLink[]): number {
