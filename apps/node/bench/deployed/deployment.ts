@@ -14,6 +14,7 @@ import type {
 import { BY_TLS, startWithTls, TLS_LINKS } from '../../../../scripts/testing/servers/tls.ts';
 import { portOf, bin as proxyProgram } from '../../../proxy/test/support/program.ts';
 import { Client } from '../growth/client.ts';
+import { type Confirmation, waitFor, waitForDisks } from '../support/closed-load.ts';
 import { encoded, type OpenLoad } from './open-load.ts';
 import type { Command, Workload } from './workloads.ts';
 
@@ -28,6 +29,8 @@ export class Deployment implements OpenLoad {
   nodes: readonly ServerProcess[] = [];
   /** Resident memory of the primary before it has data. */
   idleBytes = 0;
+  /** What Valkey's clients send in place of durable writes. */
+  readonly confirmation: Confirmation | null;
   readonly #kind: ServerKind;
   readonly #workload: Workload;
   readonly #fleet = new Fleet();
@@ -37,6 +40,9 @@ export class Deployment implements OpenLoad {
     this.#kind = kind;
     this.#workload = workload;
     this.perSecond = workload.perSecond;
+    const wait = workload.preset === 'store' ? waitForDisks : waitFor;
+    this.confirmation =
+      workload.feature === 'durable' && kind === VALKEY_9 ? wait(DURABLE_REPLICAS) : null;
   }
 
   get processes(): readonly { readonly pid: number }[] {
@@ -44,7 +50,7 @@ export class Deployment implements OpenLoad {
     return pid === undefined ? this.nodes : [...this.nodes, { pid }];
   }
 
-  /** Valkey gets no proxy, and WAIT in place of durable writes. */
+  /** Valkey gets no proxy. */
   async start(certificates: TestCertificates): Promise<void> {
     const { feature, fillCount, fill } = this.#workload;
     await this.#startNodes(certificates);
@@ -68,9 +74,10 @@ export class Deployment implements OpenLoad {
   }
 
   async #startNodes(certificates: TestCertificates): Promise<void> {
-    const { feature, directives } = this.#workload;
+    const { feature, directives, preset } = this.#workload;
     const kinds = Array(1 + (feature === 'durable' ? DURABLE_REPLICAS : 1)).fill(this.#kind);
     const args = ['--cluster-node-timeout', '15000', ...directives];
+    if (preset && this.#kind !== VALKEY_9) args.push('--slotmesh-preset', preset);
     if (feature === 'tls') {
       args.push(...TLS_LINKS, '--tls-auth-clients', 'no');
       const nodes = await startWithTls(this.#fleet, kinds, certificates, args);
@@ -84,12 +91,24 @@ export class Deployment implements OpenLoad {
   }
 
   next(): readonly Command[] {
-    const { reads, writes, feature } = this.#workload;
+    const { reads, writes } = this.#workload;
     const drawn = Math.floor(Math.random() * (reads.length + writes.length));
     if (drawn < reads.length) return [reads[drawn]()];
     const write = writes[drawn - reads.length]();
-    const waits = feature === 'durable' && this.#kind === VALKEY_9;
-    return waits ? [write, ['WAIT', DURABLE_REPLICAS, 0]] : [write];
+    return this.confirmation === null ? [write] : [write, this.confirmation.command];
+  }
+
+  /** Promotes a replica, and waits until the others follow it. Only without TLS and proxy. */
+  async failOver(): Promise<void> {
+    const [former, heir, ...others] = this.nodes;
+    await heir.call('CLUSTER', 'FAILOVER');
+    const replicas = this.nodes.length - 1;
+    await until('all nodes follow the heir', async () => {
+      return (await heir.text('INFO', 'replication')).match(/state=online/g)?.length === replicas;
+    });
+    await eventually('the heir takes writes', () => heir.call('SET', 'promoted', 1));
+    this.nodes = [heir, former, ...others];
+    this.port = heir.port;
   }
 
   async dispose(): Promise<void> {

@@ -12,6 +12,8 @@ export interface Workload {
   readonly reads: readonly (() => Command)[];
   readonly writes: readonly (() => Command)[];
   readonly feature?: 'durable' | 'tls' | 'proxy';
+  /** Our nodes get this preset, and `directives` give Valkey the same settings. */
+  readonly preset?: 'store' | 'cache';
 }
 
 const KEYS = 200_000;
@@ -72,4 +74,14 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
   durable: { ...sessions, feature: 'durable' },
   tls: { ...sessions, feature: 'tls' },
   proxy: { ...sessions, feature: 'proxy' },
+};
+
+export const PRESET_WORKLOADS: Readonly<Record<string, Workload>> = {
+  store: {
+    ...sessions,
+    directives: [...sessions.directives, '--appendfsync', 'always'],
+    feature: 'durable',
+    preset: 'store',
+  },
+  cache: { ...cache, feature: 'durable', preset: 'cache' },
 };

@@ -9,6 +9,7 @@ import { run as appendOnly } from '../../bench/append-only.bench.ts';
 import { run as bloom } from '../../bench/bloom.bench.ts';
 import { run as cache } from '../../bench/cache.bench.ts';
 import { run as deployed } from '../../bench/deployed/deployed.bench.ts';
+import { run as presets } from '../../bench/deployed/presets.bench.ts';
 import { run as durable } from '../../bench/durable.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
@@ -73,6 +74,14 @@ describeWithNewerServers('the benchmark of a deployed shard', () => {
       expect(lines.match(new RegExp(`^${work} .*x$`, 'gm'))).toHaveLength(2);
     },
   );
+
+  it.each([
+    ['store', 6],
+    ['cache', 5],
+  ])('runs the preset %s through a failover', async (preset, rows) => {
+    const lines = await quickOutput(presets, [preset]);
+    expect(lines.match(new RegExp(`^${preset} .*x$`, 'gm'))).toHaveLength(rows);
+  });
 }, [VALKEY_9]);
 
 describeWithNewerServers('the headline benchmark', () => {
