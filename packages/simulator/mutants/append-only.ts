@@ -47,7 +47,7 @@ const ROWS: readonly Row[] = [
     },
     options: { ...runs(1, 'everysec', 'hanging-disk'), inlineWrites: true },
     foundBy: ['P3'],
-    seedsMean: 3,
+    seedsMean: 10,
   },
   {
     name: 'reply-before-fsync',
