@@ -168,9 +168,18 @@ export class Moves {
     if (record.generation !== move.target.generation)
       return { ...this.#nextEpoch(record), move: null };
     const isGiven = source.move?.id === move.id;
-    if (!isGiven && !hasPassed(source, move.source)) return null;
+    if (!isGiven && !hasPassed(source, move.source) && !this.#isOutranked(source, move))
+      return null;
     const next = this.#nextEpoch(record);
     return { ...next, slots: isGiven ? next.slots.union(move.slots) : next.slots, move: null };
+  }
+
+  /** Other shards have all slots of the source, as after two clusters were joined. It has nothing to give, and may never lead again. */
+  #isOutranked(source: ShardRecord, { source: party }: Move): boolean {
+    // An older record may lack slots that the source has taken since.
+    const isCurrent =
+      source.generation === party.generation && source.slotEpoch === party.slotEpoch;
+    return isCurrent && this.#context.registers.slotsOf(source).count === 0;
   }
 
   /** A target always takes what was given, unless an operator has accepted a loss. The slots then stay here if no other shard has them. */
