@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 833_000_074,
+    settings: { judge: 'durable', configured: true, inlineWrites: true },
+    what: 'L7: a target waited for the decision of a source whose slots a joined cluster had taken',
+  },
+  {
     seed: 832_000_016,
     settings: { judge: 'nodes', configured: true },
     what: 'L5: a step-down that had waited for the proof of its link marked a replica as failed',
@@ -317,6 +322,11 @@ const BUGS: readonly Regression[] = [
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
+  {
+    seed: 833_000_040,
+    settings: { judge: 'clients', configured: true, inlineWrites: true },
+    what: 'C12: a command that an extension ran counted as the next step of its script',
+  },
   {
     seed: 820_214,
     settings: { import: true },

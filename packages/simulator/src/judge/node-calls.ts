@@ -102,8 +102,16 @@ export class NodeCalls {
 
   /** A script calls a command. */
   #step(node: SimulatedNode, caller: Session, { command }: WatchedCall, args: Arguments): void {
-    const call = this.#running.get(caller)?.calls.at(-1);
-    if (call !== undefined) call.steps++;
+    const running = this.#running.get(caller);
+    const call = running?.calls.at(-1);
+    if (running !== undefined && call !== undefined) {
+      const steps = running.attempt.operation.calls[running.calls.length - 1].script?.steps ?? [];
+      const [last, next] = [steps[call.steps - 1], steps.at(call.steps)];
+      // The commands of the leaderboard run others, which are no steps of the script.
+      const isNext =
+        next?.command.fullName === command.fullName && next.words.length === args.count;
+      if (isNext || !last?.command.fullName.startsWith('board.')) call.steps++;
+    }
     if (command.fullName === 'echo') node.work(workMsOf(wordsOf(args)));
   }
 
