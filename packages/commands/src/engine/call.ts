@@ -230,6 +230,9 @@ export class Calls implements CommandCaller {
       if (context.dirty) {
         const command = names.withTrueName(context.isReplaced ? context.replacement : args);
         propagation.add(session.database, command, !isInner, this.#sinks[context.command.id]);
+      } else if (filePositions?.holdsReads === false && context.command.flags & CommandFlag.write) {
+        // A repeated write changes nothing, and its reply acknowledges the first one.
+        filePositions.awaitAll(session.caller ?? session);
       }
       if (isInner) return;
       if (propagation.end()) filePositions?.noteWrite(session, context.command);
