@@ -11,6 +11,7 @@ import type { Host, HostTime } from '../../runtime/host.ts';
 import { StartError } from '../../runtime/start-error.ts';
 import type { LoadedData, Persistence } from '../persistence.ts';
 import type { AuxField } from '../saved-history.ts';
+import { FileWatch } from './file-watch.ts';
 import { Folder } from './folder.ts';
 import { FolderLock } from './folder-lock.ts';
 import { keysOfLaterSave, laterSaveFields } from './later-save.ts';
@@ -48,6 +49,7 @@ export class AppendOnly implements AppendOnlyPort {
   readonly #runner = new Runner();
   readonly #rules: RewriteRules;
   readonly #lock: FolderLock;
+  readonly #watch: FileWatch;
   /** Jobs that a client or the server waits for. They go before the others. */
   readonly #requests: { steps: () => Steps; done: (error: unknown) => void }[] = [];
   #folder: Folder | null = null;
@@ -80,6 +82,7 @@ export class AppendOnly implements AppendOnlyPort {
         this.dataReplaced();
       },
     });
+    this.#watch = new FileWatch(this.feed, log);
     const onChange = (names: DirectiveName[], apply: () => void): void =>
       config.onChange(names, () => {
         apply();
@@ -179,6 +182,7 @@ export class AppendOnly implements AppendOnlyPort {
   tick(): void {
     if (this.isOn) this.#readPolicy();
     this.feed.tick();
+    if (this.isOn) this.#watch.reportHanging(this.#parts.processor().availability.isBusy);
     this.#next();
   }
 
@@ -277,6 +281,7 @@ export class AppendOnly implements AppendOnlyPort {
     const { host, log } = this.#parts;
     if (!this.#rules.mayRetry(host.time.monotonicMs(), this.#lacksBase)) return false;
     if (this.#lacksBase || this.#endedImports !== this.#importsInBase) return true;
+    if (this.#folder !== null && this.#watch.findsDeleted(this.#folder)) return true;
     const growth = this.#rules.dueGrowth(this.#sizeBytes, this.#baseSizeBytes);
     if (growth !== null) log.notice(`Starting automatic rewriting of AOF on ${growth}% growth`);
     return growth !== null;

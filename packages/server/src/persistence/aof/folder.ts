@@ -72,6 +72,20 @@ export class Folder {
     });
   }
 
+  /** The path of a file that a start would need and not find. Null if there is none, or if the folder cannot be read. */
+  missingFile(): string | null {
+    const { base, incrementals } = this.manifest;
+    const needed = [...(base === null ? [] : [base]), ...incrementals].map(({ name }) =>
+      this.pathOf(name),
+    );
+    try {
+      const present = (this.#folders.list(this.path) ?? []).map(({ name }) => this.pathOf(name));
+      return [this.manifestPath, ...needed].find((path) => !present.includes(path)) ?? null;
+    } catch {
+      return null;
+    }
+  }
+
   /** The files with bytes that a start has cut off before that time. */
   cutsBefore(timeMs: number): string[] {
     return (this.#folders.list(this.path) ?? [])
