@@ -204,7 +204,11 @@ export class Server implements ServerParts {
       streamBlockBytes: instruments.streamBlockBytes,
       snapshotTime,
     });
-    this.#transfers = new KeyTransfers(this.security.hostFor('tls-cluster'), () => this.#cluster);
+    this.#transfers = new KeyTransfers(
+      this.security.hostFor('tls-cluster'),
+      () => this.#cluster,
+      this.#appendOnly.feed,
+    );
     this.exports = new SlotExports({
       ...runtime,
       host: this.security.hostFor('tls-replication'),

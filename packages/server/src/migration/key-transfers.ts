@@ -2,12 +2,21 @@
 // small steps. Several clients may send keys to the same server at once: each transfer has a connection of its own.
 
 import type { KeyTransferOutcome, KeyTransferRequest, TransferPort } from '@slotmesh/commands';
-import type { Host } from '../runtime/host.ts';
+import type { HeldReplies } from '../replies/position-waits.ts';
+import type { Host, Timer } from '../runtime/host.ts';
 import type { Members } from '../security/peer-check.ts';
 import { type ExpectedTarget, TargetConnection } from './target-connection.ts';
 
 const IDLE_CONNECTIONS_MAX = 64;
 const IDLE_MS = 10_000;
+const NOT_SYNCED = 'IOERR error or timeout syncing the append-only file. No key was sent';
+
+type Done = (outcome: KeyTransferOutcome) => void;
+
+/** See `WritePath`. */
+interface SourceFile {
+  syncAcknowledged(waiter: HeldReplies): boolean;
+}
 
 export class KeyTransfers implements TransferPort {
   readonly #host: Host;
@@ -15,9 +24,13 @@ export class KeyTransfers implements TransferPort {
   /** Connections without a transfer, the oldest first. */
   readonly #idle = new Set<TargetConnection>();
   readonly #busy = new Set<TargetConnection>();
+  readonly #file: SourceFile | undefined;
+  /** The time limits of transfers that wait for the file. */
+  readonly #waiting = new Set<Timer>();
 
   /** `members`: null outside of a cluster. */
-  constructor(host: Host, members: () => Members | null) {
+  constructor(host: Host, members: () => Members | null, file?: SourceFile) {
+    this.#file = file;
     this.#host = host;
     this.#members = members;
   }
@@ -26,8 +39,25 @@ export class KeyTransfers implements TransferPort {
     return this.#idle.size;
   }
 
-  send(request: KeyTransferRequest, done: (outcome: KeyTransferOutcome) => void): void {
+  /** Keys of an open slot are synced here first. Otherwise a loss of power could bring older values back, which would replace the target's. */
+  send(request: KeyTransferRequest, done: Done): void {
     const expected = expectedTarget(this.#members(), request);
+    const end = (isSynced: boolean): void => {
+      if (!this.#waiting.delete(timer)) return;
+      timer.cancel();
+      if (isSynced) this.#start(request, expected, done);
+      else done({ isStored: Array(request.keyCount).fill(false), error: NOT_SYNCED });
+    };
+    const waiter = { release: () => end(true), refuse: () => end(false) };
+    if (expected === null || !this.#file?.syncAcknowledged(waiter)) {
+      this.#start(request, expected, done);
+      return;
+    }
+    const timer = this.#host.time.after(request.timeoutMs, waiter.refuse);
+    this.#waiting.add(timer);
+  }
+
+  #start(request: KeyTransferRequest, expected: ExpectedTarget | null, done: Done): void {
     const known = [...this.#idle].find((target) => target.leadsTo(request, expected));
     if (known === undefined) {
       this.#run(this.#open(request, expected), request, done);
@@ -68,6 +98,8 @@ export class KeyTransfers implements TransferPort {
   close(): void {
     for (const target of [...this.#idle, ...this.#busy]) target.close();
     this.#busy.clear();
+    for (const timer of this.#waiting) timer.cancel();
+    this.#waiting.clear();
   }
 }
 

@@ -221,6 +221,31 @@ describe('a cluster', () => {
     expectSameData(moving);
   });
 
+  it.each([
+    [300, /^OK$/, [100, 1]],
+    [700, /No key was sent/, [101, 0]],
+  ])(
+    'MIGRATE sends a key only when the source has synced it, which takes %i ms',
+    (syncMs, reply, sizes) => {
+      const moving = started();
+      const { address, port } = moving.cluster.nodes[TARGET];
+      moving.call(TARGET, 'CLUSTER', 'SETSLOT', '1', 'IMPORTING', moving.id(SOURCE));
+      moving.call(SOURCE, 'CLUSTER', 'SETSLOT', '1', 'MIGRATING', moving.id(TARGET));
+      const release = holdSyncs(moving, SOURCE);
+      moving.call(SOURCE, 'SET', keyOf(1, 99), 'new');
+      const replies = send(
+        moving.cluster.connect(SOURCE),
+        `MIGRATE ${address} ${port} ${keyOf(1, 99)} 0 500`,
+      );
+      moving.cluster.advance(syncMs);
+      expect(moving.sizes()).toEqual([101, 0]);
+      release();
+      moving.cluster.advance(100);
+      expect(String(replies)).toMatch(reply);
+      expect(moving.sizes()).toEqual(sizes);
+    },
+  );
+
   it('a migration that is cancelled leaves no key in the files of the target', () => {
     const moving = started();
     beginImport(moving);

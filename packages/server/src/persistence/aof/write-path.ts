@@ -218,6 +218,15 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
     return 1;
   }
 
+  /** Starts an fsync of the writes that may have been acknowledged without one. False if there are none; `waiter` is not called then. */
+  syncAcknowledged(waiter: HeldReplies): boolean {
+    if (this.isAllSynced || this.policy === 'always') return false;
+    this.#syncWaits.hold(waiter, this.position, true);
+    this.#urgentPosition = this.position;
+    this.schedule();
+    return true;
+  }
+
   notePush(session: Session): void {
     if (this.holdsReads && !session.isReplica) session.awaitedPosition = this.position;
   }
