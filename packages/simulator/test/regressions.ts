@@ -14,6 +14,11 @@ export interface Regression {
 
 const BUGS: readonly Regression[] = [
   {
+    seed: 836_000_242,
+    settings: { join: true, inlineWrites: true },
+    what: 'F6: remove-node reset a keeper of a shard of which no node answered',
+  },
+  {
     seed: 833_000_074,
     settings: { judge: 'durable', configured: true, inlineWrites: true },
     what: 'L7: a target waited for the decision of a source whose slots a joined cluster had taken',

@@ -6,7 +6,7 @@ import { holdsOtherData, isInSync, mayFollow } from './agreement.ts';
 import { isDurable, recordOf } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { listOf } from './node-names.ts';
-import { hasFailingDisk, outageOf, shardsOf } from './shards.ts';
+import { hasFailingDisk, isLost, outageOf, shardsOf } from './shards.ts';
 import type { Step } from './steps.ts';
 import {
   isLive,
@@ -40,8 +40,16 @@ export function harmOfRemoval(node: SurveyedNode, all: readonly SurveyedNode[]):
   const reasons = [
     harmOfLeaving(node, all),
     ...witnesses.map((witness) => keeperShortage(witness, node, all)),
+    unknownKeepers(node, all),
   ];
   return reasons.find((reason) => reason !== null) ?? null;
+}
+
+/** Only the nodes of a shard report its keepers. If none of them answers, it may need any other node for its return. */
+function unknownKeepers(leaving: SurveyedNode, all: readonly SurveyedNode[]): string | null {
+  const lost = shardsOf(all).find((shard) => isLost(shard) && !shard.nodes.includes(leaving));
+  if (lost === undefined || !all.some(isDurable)) return null;
+  return `no node of the shard of ${lost.primary.name} answers, and ${leaving.name} may be one of its keepers. Start one of them, or run 'recover' first`;
 }
 
 /**
