@@ -328,6 +328,11 @@ const BUGS: readonly Regression[] = [
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
 const FALSE_ALARMS: readonly Regression[] = [
   {
+    seed: 836_000_249,
+    settings: { judge: 'durable', configured: true, inlineWrites: true },
+    what: 'N2: a write was looked for at a member of a second cluster, which had not met the first',
+  },
+  {
     seed: 833_000_040,
     settings: { judge: 'clients', configured: true, inlineWrites: true },
     what: 'C12: a command that an extension ran counted as the next step of its script',

@@ -31,8 +31,8 @@ import { describe, type KeyHistory } from './key-history.ts';
 import { acceptLoss, coverSlots, fixDroppedSlots, takeOverAfterLoss, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import {
-  chosenRecord,
   chosenRecords,
+  clientsRecord,
   holderOf,
   lossOf,
   lostKeeper,
@@ -252,7 +252,8 @@ export class DurableRun {
   #checkMembers(slot: number, emptied?: SimNode): void {
     const [history, trace = ''] = this.#witnesses.get(slot) ?? [];
     if (history === undefined) return;
-    for (const member of chosenRecord(this.#world, slot)?.members ?? []) {
+    const record = clientsRecord(this.#world, this.#world.options.nodes, slot);
+    for (const member of record?.members ?? []) {
       const node = holderOf(this.#world, member) as SimulatedNode | undefined;
       if (node === undefined || (node.isLoading && node !== emptied)) continue;
       const place = { keyspace: node.server.keyspace, database: 0, slot };

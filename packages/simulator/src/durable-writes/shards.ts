@@ -103,6 +103,20 @@ export function chosenRecord(world: Nodes, slot: number): ShardRecord | null {
   return chosenRecords(world).find(({ slots }) => slots.has(slot)) ?? null;
 }
 
+/** The same for the cluster of the first nodes, which the clients use. A second cluster that has not met it has records for the same slots. */
+export function clientsRecord(world: Nodes, firstCount: number, slot: number): ShardRecord | null {
+  const records = chosenRecords(world).filter(({ slots }) => slots.has(slot));
+  const isKnown = ({ lineage }: ShardRecord): boolean =>
+    world.nodes
+      .filter(({ index }) => index < firstCount)
+      .some((node) =>
+        [...machineOf(node).savedRegisters.values()].some(
+          ({ chosen }) => chosen.lineage === lineage,
+        ),
+      );
+  return records.find(isKnown) ?? records.at(0) ?? null;
+}
+
 /** Says so if a keeper of the slot's shard has left the cluster, and another node has yet to take its place. */
 export function lostKeeper(world: Nodes, slot: number): string | null {
   const { keepers = [], formerKeepers = [] } = chosenRecord(world, slot) ?? {};
