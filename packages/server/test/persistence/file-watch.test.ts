@@ -18,6 +18,20 @@ it.each([FOLDER, MANIFEST, incremental(1), `${FOLDER}/appendonly.aof.1.base.rdb`
   },
 );
 
+it.each([FOLDER, MANIFEST, incremental(1)])(
+  'an idle node replaces %s at its shutdown',
+  (deleted) => {
+    const node = appending();
+    node.run('SET before 1');
+    node.time.advance(5000);
+    const { files } = node.files.disk;
+    for (const path of [...files.keys()]) if (path.startsWith(deleted)) files.delete(path);
+    node.run('SHUTDOWN NOSAVE');
+    node.time.advance(5000);
+    expect(appending('', kill(node)).run('EXISTS before')).toBe(':1\r\n');
+  },
+);
+
 it.each(['write', 'sync'])('logs a %s that hangs, once', (step) => {
   const node = appending('appendfsync always');
   holding(node, step);

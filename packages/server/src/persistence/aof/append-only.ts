@@ -502,8 +502,16 @@ export class AppendOnly implements AppendOnlyPort {
     );
   }
 
+  /** Tests often remove all of `dir` before they stop their server. That must not keep it running. */
+  #canReplaceDeleted(): boolean {
+    const { host, config } = this.#parts;
+    if (this.#folder === null || !this.#watch.findsDeletedNow(this.#folder)) return false;
+    return host.files.folders?.list(config.text('dir')) !== null;
+  }
+
   *#finishSteps(): Steps {
-    if (this.#lacksBase && this.#hasSoundData) yield* this.#rewriteSteps();
+    if (this.#hasSoundData && (this.#lacksBase || this.#canReplaceDeleted()))
+      yield* this.#rewriteSteps();
     yield* this.#syncAll();
     this.finalHistory = this.#parts.history();
     this.feed.retire();

@@ -40,13 +40,18 @@ export class FileWatch {
 
   /** Whether a rewrite has to replace deleted files. To be called while no other job changes the folder. */
   findsDeleted(folder: Folder): boolean {
-    const { syncedPosition, appender } = this.#path;
-    if (syncedPosition <= this.#listedPosition || !appender?.isListed) return false;
+    const { syncedPosition } = this.#path;
+    if (syncedPosition <= this.#listedPosition) return false;
     const nowMs = this.#time.monotonicMs();
     if (nowMs - this.#listedMs < LISTING_INTERVAL_MS) return false;
     this.#listedMs = nowMs;
     this.#listedPosition = syncedPosition;
-    const path = folder.missingFile();
+    return this.findsDeletedNow(folder);
+  }
+
+  /** The same, whether or not a look is due. */
+  findsDeletedNow(folder: Folder): boolean {
+    const path = this.#path.appender?.isListed ? folder.missingFile() : null;
     if (path !== null)
       this.#log.warning(
         `${path} was deleted or moved. A restart loses data until a rewrite has finished.`,
