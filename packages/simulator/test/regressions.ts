@@ -522,6 +522,11 @@ const FALSE_ALARMS: readonly Regression[] = [
     settings: { judge: 'durable', singleShard: true },
     what: 'N1: a new node answered CROSSSLOT before it had learned the single-shard mode',
   },
+  {
+    seed: 838_500_017,
+    settings: { judge: 'nodes', configured: true, inlineWrites: true },
+    what: 'A6: a PING on an unproven link announced slots again that an UPDATE had dropped, and the node ignored it',
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = [...BUGS, ...FALSE_ALARMS];

@@ -150,11 +150,8 @@ class View {
       return null;
     }
     const held = this.#held.get(link);
-    if (held === undefined) {
-      // A node that has moved is not believed at once when it announces slots again that it had dropped.
-      return claim && this.#expect(claim, () => isProven(this.#node, link));
-    }
-    const fault = this.judge() ?? (claim && this.#expect(claim, () => true));
+    if (held === undefined) return claim && this.#expect(claim, link);
+    const fault = this.judge() ?? (claim && this.#expect(claim, link));
     this.#releasing = link;
     this.#laterClaim = claim;
     this.#claim = claim ?? held[0];
@@ -183,16 +180,22 @@ class View {
   }
 
   /** Most messages announce what is in the table already. */
-  #expect(claim: Claim, isBelieved: () => boolean): Verdict {
+  #expect(claim: Claim, link: LinkId): Verdict {
     const topology = this.#topology;
     const claimant = topology.find(claim.id);
     if (claimant !== NO_NODE) {
       const owned = topology.slotsOf(claimant);
+      const earlier = this.#dropped.get(claim.id)?.dropped;
+      // The node may ignore a message on an unproven link, so such a message takes no drop back.
+      const staysDropped = earlier !== undefined && !isProven(this.#node, link);
       if (owned === claim.slots || owned.equals(claim.slots)) {
-        if (this.#dropped.size > 0 && isBelieved()) this.#dropped.delete(claim.id);
+        if (!staysDropped) this.#dropped.delete(claim.id);
         return null;
       }
-      this.#drop(claim, owned);
+      this.#drop(
+        staysDropped ? { ...claim, slots: claim.slots.difference(earlier) } : claim,
+        owned,
+      );
     }
     const verdict = this.judge();
     this.#claim = claim;
