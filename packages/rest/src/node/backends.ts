@@ -1,0 +1,92 @@
+// Hot path: per request. Two ways from a session to a server in the same process.
+
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { RestPipe } from '../contract.ts';
+
+interface Handler {
+  onData(chunk: Uint8Array): void;
+  onClosed(): void;
+}
+
+/** What a server or a proxy takes for the connection of a client. */
+class DirectConnection {
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  readonly localPort: number;
+  readonly unsentBytes = 0;
+  readonly #socket: Socket;
+  readonly #replies: RestPipe;
+  readonly #handler: Handler;
+  #isInServer = false;
+  #isClosed = false;
+
+  constructor(
+    socket: Socket,
+    replies: RestPipe,
+    accept: (connection: DirectConnection) => Handler,
+  ) {
+    this.remoteAddress = socket.remoteAddress ?? '';
+    this.remotePort = socket.remotePort ?? 0;
+    this.localAddress = socket.localAddress ?? '';
+    this.localPort = socket.localPort ?? 0;
+    this.#socket = socket;
+    this.#replies = replies;
+    this.#handler = accept(this);
+  }
+
+  /** A server must not be called while it writes. */
+  send(bytes: Uint8Array): void {
+    if (this.#isInServer) setImmediate((copy) => this.send(copy), bytes.slice());
+    else if (!this.#isClosed) this.#handler.onData(bytes);
+  }
+
+  write(bytes: Uint8Array): void {
+    this.#isInServer = true;
+    try {
+      this.#replies.write(bytes);
+    } finally {
+      this.#isInServer = false;
+    }
+  }
+
+  destroy(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    setImmediate(() => this.#handler.onClosed());
+    this.#replies.close();
+  }
+
+  end(): void {
+    this.destroy();
+  }
+
+  setKeepAlive(idleMs: number): void {
+    this.#socket.setKeepAlive(idleMs > 0, idleMs);
+  }
+
+  // A session sends nothing more until it has its replies.
+  pause(): void {}
+  resume(): void {}
+}
+
+/** The server sees a client with the addresses of `socket`. */
+export function connectDirectly(
+  socket: Socket,
+  replies: RestPipe,
+  accept: (connection: DirectConnection) => Handler,
+): RestPipe {
+  const connection = new DirectConnection(socket, replies, accept);
+  return { write: (bytes) => connection.send(bytes), close: () => connection.destroy() };
+}
+
+/** `stream` carries RESP, as a socket does. */
+export function connectByStream(stream: Duplex, replies: RestPipe): RestPipe {
+  stream
+    .on('data', replies.write)
+    .on('error', replies.close)
+    .on('end', replies.close)
+    .on('close', replies.close);
+  return { write: (bytes) => stream.write(Buffer.from(bytes)), close: () => stream.destroy() };
+}

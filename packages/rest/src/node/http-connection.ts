@@ -1,0 +1,114 @@
+// Hot path: per request. One HTTP connection: passes its requests to a session, and ends it when it stalls.
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { RestPipe } from '../contract.ts';
+import type { Budget } from '../limits.ts';
+import type { RestSession } from '../session.ts';
+import { EventStream } from './event-stream.ts';
+
+export const TICK_MS = 5000;
+/** For the first request with a valid token. */
+const LOGIN_MS_MAX = 15_000;
+/** For a body, and between requests. Load balancers give up an idle connection sooner, so their next request does not meet our close. */
+const IDLE_MS_MAX = 620_000;
+/** Requests that a client sends before it has read the earlier responses. */
+const PIPELINED_MAX = 128;
+/** A shorter body leaves as a string, in one piece with the headers. */
+const STRING_BYTES_MAX = 16 * 1024;
+
+export interface ConnectionOwner {
+  readonly eventBudget: Budget;
+  readonly isDraining: boolean;
+  warn(message: string): void;
+}
+
+export class HttpConnection {
+  /** After a handshake, the TLS socket. */
+  socket: Socket;
+  hasToken = false;
+  readonly #session: RestSession;
+  readonly #owner: ConnectionOwner;
+  /** The first one is being served. */
+  readonly #requests: (readonly [IncomingMessage, ServerResponse])[] = [];
+  #events: EventStream | null = null;
+  #leftMs = LOGIN_MS_MAX;
+  #isClosed = false;
+
+  constructor(socket: Socket, session: RestSession, owner: ConnectionOwner) {
+    this.socket = socket;
+    this.#session = session;
+    this.#owner = owner;
+  }
+
+  get isIdle(): boolean {
+    return this.hasToken && this.#requests.length === 0;
+  }
+
+  add(request: IncomingMessage, response: ServerResponse): void {
+    const count = this.#requests.push([request, response]);
+    if (count > PIPELINED_MAX) this.socket.destroy();
+    else if (count === 1) this.#serve(request, response);
+  }
+
+  #serve(request: IncomingMessage, response: ServerResponse): void {
+    if (this.#isClosed) return;
+    response.on('finish', this.#next);
+    const body = this.#session.request(request, {
+      respond: (status, headers, bytes) => this.#respond(response, status, headers, bytes),
+      stream: (headers) => this.#stream(response, headers),
+    });
+    // Node.js discards the body of a refused request. A reset would make the client send it again.
+    if (body === null) return;
+    this.hasToken = true;
+    this.#leftMs = IDLE_MS_MAX;
+    request.on('data', body.write).on('end', () => {
+      if (!response.headersSent) this.#leftMs = Number.POSITIVE_INFINITY;
+      body.close();
+    });
+  }
+
+  readonly #next = (): void => {
+    this.#requests.shift();
+    if (this.#requests.length > 0 && this.socket.writable) this.#serve(...this.#requests[0]);
+  };
+
+  #respond(response: ServerResponse, status: number, headers: string[], bytes: Uint8Array): void {
+    this.#leftMs = Math.min(this.#leftMs, status === 503 ? LOGIN_MS_MAX : IDLE_MS_MAX);
+    headers.push('content-length', String(bytes.length));
+    if (this.#owner.isDraining) headers.push('connection', 'close');
+    response.writeHead(status, headers);
+    if (bytes.length > STRING_BYTES_MAX) response.end(Buffer.from(bytes));
+    else
+      response.end(
+        Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1'),
+        'latin1',
+      );
+  }
+
+  #stream(response: ServerResponse, headers: string[]): RestPipe {
+    const { remoteAddress } = this.socket;
+    response.writeHead(200, [...headers, 'connection', 'close']);
+    this.#events = new EventStream(response, this.#owner.eventBudget, () =>
+      this.#owner.warn(
+        `Closing the HTTP subscriber at ${remoteAddress}: it leaves too many messages unread`,
+      ),
+    );
+    if (response.req.method === 'HEAD') this.#events.close();
+    return this.#events;
+  }
+
+  tick(): void {
+    this.#events?.keepAlive();
+    this.#leftMs -= TICK_MS;
+    if (this.#leftMs < 0) this.close();
+  }
+
+  /** A running request gets an error status first, because clients repeat a write after a network error. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#session.close();
+    this.socket.destroy();
+  }
+}
