@@ -13,6 +13,7 @@ import { backlogMax, warnOfBacklog } from './host/backlog.ts';
 import { descriptorsMax, limitClients } from './host/descriptors.ts';
 import { HttpPort } from './host/http-port.ts';
 import { NodeHost } from './host/node-host.ts';
+import { prepareRestPort, type RestPort } from './host/rest-port.ts';
 import { banner } from './process/banner.ts';
 import { noteWork } from './process/engine.ts';
 import { VERSION } from './process/version.ts';
@@ -64,6 +65,7 @@ export class Node {
   readonly #host: NodeHost;
   readonly #server: Server;
   readonly #httpPort: HttpPort;
+  #restPort: RestPort | null = null;
   #unixListener: Listener | null = null;
   #stopping: Promise<boolean> | null = null;
 
@@ -164,6 +166,7 @@ export class Node {
     this.#removeUnfinishedRewrites();
     await this.#host.network.listeners.resolveNames();
     await this.#httpPort.resolveNames();
+    this.#restPort = await prepareRestPort(this.#server, this.#host.network.certificates, log);
     await this.#startThreads();
     const started = new Promise<void>((resolve, reject) => {
       this.#server.start(
@@ -178,6 +181,8 @@ export class Node {
       this.#options.onListening?.(this);
     }
     await started;
+    // After the load: HTTP clients repeat a request that found no port, but not one that got LOADING.
+    if (this.#stopping === null) this.#restPort?.open();
     // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
     await new Promise((resolve) => process.nextTick(resolve));
     const { heartbeat, processor, keyspace } = this.#server;
@@ -267,6 +272,7 @@ export class Node {
   #closeListeners(): void {
     this.#unixListener?.close();
     this.#httpPort.close();
+    this.#restPort?.close();
     this.#host.network.threads.stop();
   }
 

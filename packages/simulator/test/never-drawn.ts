@@ -1,6 +1,7 @@
 /** The names of the directives that no seed draws, by the reason. */
 export const NEVER_DRAWN: Readonly<Record<string, string>> = {
   'The Node.js host implements them, and the simulator replaces that host.': `bind bind-source-addr unixsocket unixsocketperm
+    slotmesh-rest-port slotmesh-rest-token slotmesh-rest-readonly-token slotmesh-rest-origins slotmesh-rest-tls
     slotmesh-http-port daemonize supervised pidfile logfile io-threads`,
   'The simulated network has no certificates. `--secret on` covers protected links.': `tls-port tls-cluster tls-replication
     tls-auth-clients tls-auth-clients-user tls-prefer-server-ciphers tls-session-caching tls-session-cache-timeout tls-cert-file

@@ -18,9 +18,9 @@ export type CommandLine =
       readonly options: string;
     };
 
-/** Short names of the directives of a cluster that runs itself. */
+/** Short names of the directives of a cluster that runs itself, and of the port for HTTP clients. */
 const JOIN_FLAG =
-  /^(join|shards|replicas|durable|single-shard|preset|memory-limit|password-file|password-env)(?:[= ]|$)/;
+  /^(join|shards|replicas|durable|single-shard|preset|memory-limit|password-file|password-env|rest-[a-z-]+)(?:[= ]|$)/;
 /** What these flags mean without a value. */
 const IMPLIED_VALUES: ReadonlyMap<string, string> = new Map([
   ['--save', '""'],

@@ -21,6 +21,7 @@ import { type CommandLine, parseCommandLine } from '../config/command-line.ts';
 import { Config } from '../config/config.ts';
 import { ConfigReadError, loadSources, readConfigFile } from '../config/config-file.ts';
 import { adoptEmbeddedFolder } from '../guest/embedded-folder.ts';
+import { restVariables } from '../host/rest-port.ts';
 import { Node } from '../node.ts';
 import { isDaemon, startDaemon } from './daemon.ts';
 import { checkStoreFolder, markStoreFolder } from './store-folder.ts';
@@ -44,7 +45,7 @@ const STANDARD_INPUT = 'standard input';
 const SHOWN_LENGTH_MAX = 1000;
 
 /** A directive with a password, and its value if that is in the same argument. */
-const SECRET_FLAG = /^(--[\w-]*(?:pass|auth)|--user(?=\s))(\s.*|)$/is;
+const SECRET_FLAG = /^(--[\w-]*(?:pass|auth|token)|--user(?=\s))([\s=].*|)$/is;
 
 type Signal = 'SIGTERM' | 'SIGINT';
 type Start = Extract<CommandLine, { readonly kind: 'start' }>;
@@ -138,6 +139,7 @@ async function start(commandLine: Start): Promise<void> {
       startNode(reread).catch((error) => endAfterFailedStart(log, error));
     };
     await startNode(config);
+    process.stdout.write(restVariables(config, commandLine.options));
     if (!isDaemon()) endWithParent(() => endOrderly(node, 'SIGTERM'));
     supervisor?.ready();
     await reportToParent({ kind: 'ready' });

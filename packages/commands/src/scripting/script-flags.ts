@@ -14,6 +14,8 @@ export const ScriptFlag = {
   allowCrossSlot: 16,
   /** The script has no line with flags. */
   isOldStyle: 32,
+  /** Upstash's flag for narrower locks. It has no effect, because one script runs at a time. */
+  allowKeyLocking: 64,
 } as const;
 
 /** In the order in which FUNCTION LIST prints them. */
@@ -23,6 +25,7 @@ export const SCRIPT_FLAG_NAMES: readonly (readonly [name: string, flag: number])
   ['allow-stale', ScriptFlag.allowStale],
   ['no-cluster', ScriptFlag.noCluster],
   ['allow-cross-slot-keys', ScriptFlag.allowCrossSlot],
+  ['allow-key-locking', ScriptFlag.allowKeyLocking],
 ];
 
 /** The flag of that name, 0 if there is none. */

@@ -198,12 +198,16 @@ export class Clients implements ClientOwner {
     if (host === '') return this.#refuse(connection, null);
     if (this.#room <= 0) return this.#refuse(connection, this.#fullReply);
     if (!this.admits(host)) return this.#refuse(connection, DENIED);
-    return this.#admit(connection, {
-      address: addressText(host, connection.remotePort),
-      localAddress: addressText(connection.localAddress, connection.localPort),
-      isLocal: isLoopback(host),
-      isUnixSocket: false,
-    });
+    return this.#admit(connection, addressesOf(connection));
+  };
+
+  /** Takes a client whose token the host has verified. The token stands for a password of the user `default`. @internal */
+  readonly acceptWithToken = (connection: Connection): ConnectionHandler => {
+    if (this.#room <= 0) return this.#refuse(connection, this.#fullReply);
+    const client = this.#admit(connection, addressesOf(connection));
+    client.session.authenticated = this.#parts.config.users.default.isEnabled;
+    client.checkOutput();
+    return client;
   };
 
   /** Takes a client that came by the unix socket. */
@@ -328,6 +332,15 @@ export class Clients implements ClientOwner {
     }
     for (const client of [...this.#leaving]) client.connection.end();
   }
+}
+
+function addressesOf(connection: Connection): ClientAddresses {
+  return {
+    address: addressText(connection.remoteAddress, connection.remotePort),
+    localAddress: addressText(connection.localAddress, connection.localPort),
+    isLocal: isLoopback(connection.remoteAddress),
+    isUnixSocket: false,
+  };
 }
 
 /** These clients are silent because they wait for the server, or because a reply is still to be sent. */

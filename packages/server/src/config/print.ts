@@ -3,7 +3,7 @@
 import type { Config } from './config.ts';
 import { DIRECTIVES } from './table/index.ts';
 
-const SECRET = /^(requirepass|masterauth|tls-.*-pass)$/;
+const SECRET = /^(requirepass|masterauth|tls-.*-pass|.*-token)$/;
 
 export function printConfig(config: Config): string {
   const lines = config.warnings().map((warning) => `# Warning: ${warning}.`);

@@ -11,6 +11,8 @@ const SECRET_DIRECTIVES = [
   'PRIMARYUSER',
   'TLS-KEY-FILE-PASS',
   'TLS-CLIENT-KEY-FILE-PASS',
+  'SLOTMESH-REST-TOKEN',
+  'SLOTMESH-REST-READONLY-TOKEN',
 ];
 const ABOUT_USERS = ['acl|setuser', 'acl|getuser', 'acl|deluser'];
 

@@ -45,6 +45,11 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
   Access: {
     'protected-mode':
       'While the user `default` has no password, only clients on loopback or the unix socket are served.',
+    'slotmesh-rest-port': 'The port for [HTTP clients](upstash.md).',
+    'slotmesh-rest-token': 'Their token.',
+    'slotmesh-rest-readonly-token': 'Their token for reads.',
+    'slotmesh-rest-origins': 'The origins of their web pages.',
+    'slotmesh-rest-tls': 'They use HTTPS.',
     requirepass: 'The password of the user `default`.',
     aclfile:
       'The file with [the users](security.md#users). ACL SAVE writes it. `user` lines in the configuration are the alternative.',
