@@ -6,6 +6,7 @@ import { type Listener, type Logger, listenForSockets, StatusServer } from '@slo
 import { Connection } from '@slotmesh/io/internal';
 import { refuseClient } from '@slotmesh/proxy-core';
 import { resolveBind } from './host/resolve-bind.ts';
+import { checkRest } from './host/rest.ts';
 import { loadTls } from './host/tls.ts';
 import { createLog } from './log.ts';
 import {
@@ -16,8 +17,10 @@ import {
   withDefaults,
 } from './settings/settings.ts';
 import { LocalWorker } from './workers/local-worker.ts';
-import type { WorkerGroup } from './workers/worker-group.ts';
+import type { Arrival, WorkerGroup } from './workers/worker-group.ts';
 import { WorkerProcesses } from './workers/worker-processes.ts';
+
+type PortKind = Omit<Arrival, 'id'>;
 
 /** A running proxy. Several may run in one process. */
 export class RedisProxy {
@@ -27,6 +30,7 @@ export class RedisProxy {
   readonly #listeners: Listener[] = [];
   #port: number | null = null;
   #tlsPort: number | null = null;
+  #restPort: number | null = null;
   #lastId = 0;
   readonly #status: StatusServer;
   #statusListener: Listener | null = null;
@@ -73,20 +77,30 @@ export class RedisProxy {
     return this.#tlsPort;
   }
 
+  /** Null without the setting `restPort`. */
+  get restPort(): number | null {
+    return this.#restPort;
+  }
+
   get clientCount(): number {
     return this.#workers.clientCount;
   }
 
   async #open(): Promise<void> {
-    const { bind, metricsPort, port, tlsPort } = this.settings;
+    const { bind, metricsPort, port, tlsPort, restPort, restTls = false } = this.settings;
+    await checkRest(this.settings);
     const addresses = await resolveBind(bind);
     if (metricsPort !== 0) {
       const place = { host: addresses[0], port: metricsPort };
       this.#statusListener = listenForSockets(place, (socket) => this.#status.accept(socket));
     }
-    if (port !== NO_PORT) this.#port = this.#listen(addresses, port, false);
-    if (tlsPort !== undefined) this.#tlsPort = this.#listen(addresses, tlsPort, true);
+    if (port !== NO_PORT) this.#port = this.#listen(addresses, port, { isTls: false });
+    if (tlsPort !== undefined) this.#tlsPort = this.#listen(addresses, tlsPort, { isTls: true });
     await this.#workers.start(this.port);
+    if (restPort !== undefined) {
+      this.#restPort = this.#listen(addresses, restPort, { isTls: restTls, isRest: true });
+      this.log.notice(`Serving Upstash's HTTP protocol on port ${this.#restPort}`);
+    }
     const secure = this.#port === null ? ' with TLS' : `, and with TLS on port ${this.#tlsPort}`;
     this.log.notice(
       `Ready to accept connections on port ${this.port}${this.#tlsPort === null ? '' : secure}`,
@@ -94,10 +108,10 @@ export class RedisProxy {
   }
 
   /** Returns the port. All addresses have the same one, also if any free one is taken. */
-  #listen(addresses: readonly string[], wanted: number, isTls: boolean): number {
+  #listen(addresses: readonly string[], wanted: number, kind: PortKind): number {
     let port = wanted;
     for (const host of addresses) {
-      const listener = listenForSockets({ host, port }, (socket) => this.#accept(socket, isTls));
+      const listener = listenForSockets({ host, port }, (socket) => this.#accept(socket, kind));
       this.#listeners.push(listener);
       port = listener.port;
     }
@@ -109,11 +123,11 @@ export class RedisProxy {
     return (await this.#workers.report()).isReady ? null : 'no primary of the cluster is known';
   }
 
-  #accept(socket: Socket, isTls: boolean): void {
+  #accept(socket: Socket, kind: PortKind): void {
     if (this.clientCount < this.settings.maxClients) {
-      this.#workers.accept({ id: ++this.#lastId, isTls }, socket);
-    } else if (isTls) {
-      // The error would cost a handshake.
+      this.#workers.accept({ id: ++this.#lastId, ...kind }, socket);
+    } else if (kind.isTls || kind.isRest) {
+      // The error would cost a handshake, and an HTTP client tries again only without one.
       socket.destroy();
     } else Connection.accepted(socket, refuseClient);
   }

@@ -67,6 +67,11 @@ proxy:
   extraVolumes: []
   extraVolumeMounts: []
 
+# Upstash's HTTP protocol at the proxies, on port 8079. See docs/upstash.md.
+rest:
+  # A Secret with the key `token`, and optionally `readonly-token`. Empty: the port is off.
+  existingSecret: ""
+
 # See docs/backups.md.
 backup:
   enabled: false

@@ -2,6 +2,7 @@
 
 import { CONF_FILE_BYTES_MAX, decodeText } from '@slotmesh/conf-file';
 import { errorCode, ListenError, readSmallFile } from '@slotmesh/io';
+import { checkRest } from '../host/rest.ts';
 import { RedisProxy } from '../proxy.ts';
 import { parseCommandLine } from '../settings/command-line.ts';
 import { checkSettings, describeSettings, SettingsError } from '../settings/settings.ts';
@@ -47,7 +48,10 @@ async function run(args: readonly string[]): Promise<void> {
   try {
     const words = args.filter((arg) => arg !== '--check-config');
     const settings = parseCommandLine(words, readSettingsFile, process.env);
-    if (words.length < args.length) return checkSettings(settings);
+    if (words.length < args.length) {
+      checkSettings(settings);
+      return await checkRest(settings);
+    }
     proxy = await RedisProxy.start(settings);
   } catch (error) {
     const isExpected = [SettingsError, ListenError, WorkerError].some(

@@ -2,6 +2,7 @@
 
 import { LineError, settingOf, statementsOf, syntaxAdvice } from '@slotmesh/conf-file';
 import { CONNECTION_FLAGS, parseFlags, readDestination, withoutPassword } from '@slotmesh/connect';
+import { restTokensOf } from './rest-settings.ts';
 import {
   asSetting,
   type ProxySettings,
@@ -37,7 +38,8 @@ export function parseCommandLine(
     ...(hasWord ? readWord() : {}),
     ...parseOptions(args.slice(hasWord ? 1 : 0)),
   });
-  if (settings.cluster.length > 0) return settings;
+  const tokens = settings.restPort === undefined ? {} : restTokensOf(environment);
+  if (settings.cluster.length > 0) return { ...tokens, ...settings };
   throw new SettingsError(
     '--cluster is missing: give the address of a node, such as 127.0.0.1:7000',
   );

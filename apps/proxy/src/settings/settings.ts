@@ -8,6 +8,7 @@ import {
 } from '@slotmesh/connect';
 import type { LogLevel } from '@slotmesh/io';
 import { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from '@slotmesh/proxy-core';
+import { checkRestSettings, type ProxyRestSettings, REST_ROWS } from './rest-settings.ts';
 import { numberOf, oneOf, type Row, SettingsError } from './row.ts';
 import {
   checkTlsSettings,
@@ -17,7 +18,7 @@ import {
 } from './tls-settings.ts';
 
 /** All settings of a proxy. */
-export interface ProxySettings extends ProxyCoreSettings, ProxyTlsSettings {
+export interface ProxySettings extends ProxyCoreSettings, ProxyTlsSettings, ProxyRestSettings {
   /** Port for clients. 0 takes any free one; -1 is none, which is the default with `tlsPort`. */
   readonly port: number;
   /** IP addresses or host names on which clients can connect. */
@@ -65,6 +66,7 @@ export function checkSettings(settings: ProxySettings): void {
     );
   }
   checkTlsSettings(settings);
+  checkRestSettings(settings);
 }
 
 /** Settings that can change while the proxy runs. */
@@ -250,6 +252,7 @@ const rows: readonly Row<ProxySettings>[] = [
     read: (text, name) => ({ logLevel: oneOf(name, text, LOG_LEVELS) }),
   },
   ...TLS_ROWS,
+  ...REST_ROWS,
 ];
 
 /** One line for each setting, for `--help`. */

@@ -1,7 +1,7 @@
 // The worker of this process: the logic of `@slotmesh/proxy-core` on real sockets.
 
 import type { Socket } from 'node:net';
-import { memoryBudgetBytes, TlsAcceptor, type TlsPeer } from '@slotmesh/io';
+import { type Logger, memoryBudgetBytes, TlsAcceptor, type TlsPeer } from '@slotmesh/io';
 import { Connection } from '@slotmesh/io/internal';
 import {
   createProxyCore,
@@ -11,6 +11,7 @@ import {
   type ProxyReport,
 } from '@slotmesh/proxy-core';
 import { nodeHost } from '../host/node-host.ts';
+import { type RestClients, startRest } from '../host/rest.ts';
 import { type TlsSides, tlsSidesOf, usersOf } from '../host/tls.ts';
 import type { ProxySettings } from '../settings/settings.ts';
 import type { Arrival, Setup, WorkerGroup, WorkerOptions } from './worker-group.ts';
@@ -22,10 +23,15 @@ export class LocalWorker implements WorkerGroup {
   settings: ProxySettings;
   readonly #core: ProxyCore;
   readonly #handshakes: TlsAcceptor;
+  readonly #log: Logger;
+  readonly #peers: Peers | undefined;
+  #rest: RestClients | null = null;
   #tls: TlsSides;
 
   /** Without `peers`, it is the only worker. */
   constructor({ settings, tls, log, nodeId }: WorkerOptions, peers?: Peers) {
+    this.#log = log;
+    this.#peers = peers;
     this.settings = settings;
     this.#tls = tlsSidesOf(tls, settings);
     this.#handshakes = new TlsAcceptor({
@@ -52,13 +58,18 @@ export class LocalWorker implements WorkerGroup {
 
   async start(port: number): Promise<void> {
     this.#core.start(port);
+    if (this.settings.restPort === undefined) return;
+    this.#rest = await startRest(this.#core, () => this.settings, this.#log);
   }
 
-  accept({ id, isTls }: Arrival, socket: Socket): void {
+  accept({ id, isTls, isRest }: Arrival, socket: Socket): void {
     const { server } = this.#tls;
     const serve = (connection: ProxyConnection & { readonly tls: TlsPeer | undefined }) =>
       this.#core.accept(connection, id, usersOf(connection.tls, this.settings));
-    if (!isTls) Connection.accepted(socket, serve);
+    if (isRest) {
+      socket.once('close', () => this.#peers?.clientLeft());
+      this.#rest?.accept(socket, id, isTls ? server : undefined);
+    } else if (!isTls) Connection.accepted(socket, serve);
     else if (server === undefined) socket.destroy();
     else this.#handshakes.accept(socket, { server }, serve);
   }
@@ -78,8 +89,10 @@ export class LocalWorker implements WorkerGroup {
     return this.#core.run(command);
   }
 
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#handshakes.close();
-    return new Promise((resolve) => this.#core.stop(resolve));
+    this.#rest?.drain();
+    await new Promise<void>((resolve) => this.#core.stop(resolve));
+    this.#rest?.close();
   }
 }

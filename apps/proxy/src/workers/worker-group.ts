@@ -17,6 +17,8 @@ export interface Arrival {
   readonly id: number;
   /** Whether it has come to the TLS port. Its worker does the handshake. */
   readonly isTls: boolean;
+  /** Whether it speaks HTTP. */
+  readonly isRest?: boolean;
 }
 
 /** What all workers of a proxy have in common. */

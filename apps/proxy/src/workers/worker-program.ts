@@ -17,8 +17,7 @@ export function runWorker(): void {
       if (order.kind === 'start') {
         const log = createLog(() => worker?.settings ?? order.setup.settings);
         worker = new LocalWorker({ ...order.setup, nodeId: order.nodeId, log }, peers);
-        void worker.start(order.port);
-        channel.send({ kind: 'started' });
+        void worker.start(order.port).then(() => channel.send({ kind: 'started' }));
       } else if (order.kind === 'accept') {
         if (socket === undefined) return;
         total++;

@@ -43,6 +43,19 @@ it('makes no Secret beside those of the user', () => {
   expect(JSON.stringify(find(objects, 'StatefulSet'))).toMatch(/"name":"a".*"secretName":"b"/);
 });
 
+it('opens the port for HTTP only with a Secret for its token', () => {
+  expect(JSON.stringify(render())).not.toMatch(/\b8079\b/);
+  const objects = render('--set', 'rest.existingSecret=tokens,tls.enabled=true');
+  const { args, env } = find(objects, 'Deployment').spec.template.spec.containers[0];
+  expect(args.join(' ')).toContain('--rest-port 8079 --rest-tls yes');
+  expect(env).toContainEqual({
+    name: 'SLOTMESH_REST_TOKEN',
+    valueFrom: { secretKeyRef: { name: 'tokens', key: 'token' } },
+  });
+  const exposing = objects.filter((one) => JSON.stringify(one).includes('"port":8079'));
+  expect(exposing.map(({ kind }) => kind).sort()).toEqual(['NetworkPolicy', 'Service']);
+});
+
 it('admits no outside pod for an empty list of peers', () => {
   const objects = render(
     '--set-json',

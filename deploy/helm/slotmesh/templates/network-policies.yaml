@@ -14,7 +14,7 @@ spec:
   policyTypes: [Ingress]
   ingress:
     {{- if ne $component "backup" }}
-    - ports: [{ port: 6379 }]
+    - ports: [{ port: 6379 }{{ if and (eq $component "proxy") ($.Values.rest).existingSecret }}, { port: 8079 }{{ end }}]
       from:
         - podSelector:
             matchLabels: {{ include "slotmesh.labels" (list $ "") }}

@@ -5,6 +5,10 @@ bind: $(POD_IP),127.0.0.1
 pass-login: true
 metrics-port: 9121
 drain-seconds: 5
+{{- if (.Values.rest).existingSecret }}
+rest-port: 8079
+rest-tls: {{ .Values.tls.enabled }}
+{{- end }}
 {{- if .Values.tls.enabled }}
 {{ include "slotmesh.tlsPort" . }}
 node-tls: true
@@ -29,6 +33,9 @@ spec:
   selector: {{ $labels }}
   ports:
     - { name: clients, port: 6379 }
+    {{- if (.Values.rest).existingSecret }}
+    - { name: rest, port: 8079 }
+    {{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -56,6 +63,14 @@ spec:
             - name: POD_IP
               valueFrom:
                 fieldRef: { fieldPath: status.podIP }
+            {{- with (.Values.rest).existingSecret }}
+            - name: SLOTMESH_REST_TOKEN
+              valueFrom:
+                secretKeyRef: { name: {{ quote . }}, key: token }
+            - name: SLOTMESH_REST_READONLY_TOKEN
+              valueFrom:
+                secretKeyRef: { name: {{ quote . }}, key: readonly-token, optional: true }
+            {{- end }}
           args:
             - slotmesh-container
             - tool
