@@ -67,6 +67,7 @@ const LONG = [
   'apps/cluster/test/import/*.test.ts',
   'apps/slotmesh/test/embedded/programs.test.ts',
   'apps/slotmesh/test/embedded/short-runs.test.ts',
+  'apps/slotmesh/test/rest/*.test.ts',
   'apps/slotmesh/test/embedded/shared-processes.test.ts',
   'packages/io/test/lock-proofs.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
@@ -108,7 +109,7 @@ const MEDIUM = [
   'apps/proxy/test/{hostnames,misbehaving-clients,moving-subscriptions,operations,pinned,tls}.test.ts',
   'apps/slotmesh/test/{container,program,tool-reports}.test.ts',
   'apps/slotmesh/test/{aof,launcher,lost-writes}/*.test.ts',
-  'apps/slotmesh/test/{embedded,testing}/{clock,durable,leftovers,proxy,shared,tls}.test.ts',
+  'apps/slotmesh/test/{embedded,testing}/{clock,durable,leftovers,library,proxy,shared,tls}.test.ts',
   'scripts/test/{check-released,launchers}.test.ts',
 ];
 if (process.env.SLOTMESH_TEST_MEDIUM !== 'quick') LONG.push(...MEDIUM);
@@ -121,6 +122,7 @@ const FAILOVER = [
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'apps/slotmesh/test/deploy/scenes.test.ts',
   'apps/slotmesh/test/lost-writes/failovers.test.ts',
+  'apps/slotmesh/test/rest/failover.test.ts',
   'apps/slotmesh/test/presets/overload.test.ts',
   'packages/member/test/examples.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',

@@ -1,5 +1,15 @@
 export type { ProxySettings } from '@slotmesh/proxy';
-export type { Database, DatabaseConnection, DatabaseReply, OpenOptions } from './embedded/api.ts';
+export type {
+  Database,
+  DatabaseConnection,
+  DatabaseReply,
+  HolderListener,
+  MessageListener,
+  OpenOptions,
+  RestCall,
+  RestRequester,
+  Subscription,
+} from './embedded/api.ts';
 export { DatabaseError, type DatabaseErrorCode } from './embedded/errors.ts';
 export { open } from './embedded/open.ts';
 export type { CommandArgument } from './in-process/argument.ts';

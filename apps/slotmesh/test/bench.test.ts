@@ -4,6 +4,11 @@ import { expect, it } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { quickOutput } from '../../../scripts/testing/quick-output.ts';
 import { run } from '../bench/embedded.bench.ts';
+import { run as runRest } from '../bench/rest.bench.ts';
+
+it('the benchmark of HTTP prints a row per load', async () => {
+  expect((await quickOutput(runRest)).match(/\dx$/gm)).toHaveLength(3);
+});
 
 describeWithNewerServers('the benchmark of open', () => {
   it('prints a row per command and step', async () => {

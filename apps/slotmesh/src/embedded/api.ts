@@ -52,6 +52,33 @@ export interface DatabaseConnection {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+/** Gets each message, decoded as UTF-8. */
+export type MessageListener = (message: string, channel: string) => void;
+
+/** Called when a shared folder has a new holder. Messages that were published during the takeover may be lost. */
+export type HolderListener = (event: { readonly isHolder: boolean }) => void;
+
+/** Lasts through takeovers, and keeps the process alive, until it or its database is closed. */
+export interface Subscription {
+  /** The listener is not called any more. May be called more than once. */
+  close(): Promise<void>;
+  /** The same as {@link close}, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** A request as `@upstash/redis` makes it. */
+export interface RestCall {
+  readonly path?: readonly string[] | undefined;
+  readonly body?: unknown;
+  readonly onMessage?: ((data: string) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What `@upstash/redis` takes in place of a URL and a token. */
+export interface RestRequester {
+  request<T = unknown>(call: RestCall): Promise<{ result?: T; error?: string }>;
+}
+
 /**
  * A Redis server inside this program. All parts of the program can share it: a blocked command delays no other call, and commands that
  * would affect other callers, such as MULTI and SELECT, are refused.
@@ -65,6 +92,24 @@ export interface Database extends DatabaseConnection {
   readonly url: string;
   /** For the option `Connector` of ioredis and iovalkey, which then need no port and no password. */
   readonly Connector: StreamConnector;
+  /** For `new Redis(db.rest)` of `@upstash/redis`, which has typed commands. It needs no port and no password. */
+  readonly rest: RestRequester;
+  /** Resolves when the subscription is in force. */
+  subscribe(channels: string | readonly string[], listener: MessageListener): Promise<Subscription>;
+  /** The same for patterns, such as `news.*`. */
+  psubscribe(
+    patterns: string | readonly string[],
+    listener: MessageListener,
+  ): Promise<Subscription>;
+  /**
+   * Writes the data of one moment to a folder that `open` can open, while calls continue. It replaces an earlier backup there.
+   * Rejects with a `DatabaseError`.
+   */
+  backup(folder: string | URL): Promise<void>;
+  /** Adds a listener. */
+  on(event: 'holder', listener: HolderListener): this;
+  /** Removes a listener. */
+  off(event: 'holder', listener: HolderListener): this;
   /** Opens a connection for one caller, which may use MULTI, WATCH, SELECT and AUTH. */
   connect(): DatabaseConnection;
   /**

@@ -1,11 +1,23 @@
 // What one `open` returns.
 
+import { fileURLToPath } from 'node:url';
 import { connectorOf, type StreamConnector } from '../in-process/connector.ts';
 import { keepAlive } from '../in-process/keep-alive.ts';
-import type { Database, DatabaseConnection } from './api.ts';
+import { shown } from '../in-process/shown.ts';
+import type {
+  Database,
+  DatabaseConnection,
+  HolderListener,
+  MessageListener,
+  RestRequester,
+  Subscription,
+} from './api.ts';
+import { writeBackup } from './backup.ts';
 import { closedError, DatabaseError } from './errors.ts';
 import { LOOPBACK } from './relay-ports.ts';
+import { Requester } from './requester.ts';
 import type { ConnectionKind, Store } from './store.ts';
+import { LastingSubscription, type SubscribeCommand } from './subscription.ts';
 
 export class OpenDatabase implements Database {
   readonly host: string = LOOPBACK;
@@ -15,10 +27,20 @@ export class OpenDatabase implements Database {
     this.#checkOpen();
     return this.#store.stream('trusted');
   });
+  readonly rest: RestRequester = {
+    request: async (call) => {
+      this.#checkOpen();
+      return (await this.#requester.request(call)) as object;
+    },
+  };
+  readonly #requester: Requester;
+  readonly #holderListeners = new Set<HolderListener>();
+  /** Backups run one after the other, so an older copy never replaces a newer one. */
+  #backups: Promise<unknown> = Promise.resolve();
   readonly #store: Store;
   readonly #port: number | null;
   readonly #leave: () => Promise<boolean>;
-  readonly #connections = new Set<DatabaseConnection>();
+  readonly #connections = new Set<DatabaseConnection | Subscription>();
   #closed: Promise<void> | null = null;
 
   /** `leave` gives the store up, and resolves to false if its data could not be saved. */
@@ -26,6 +48,8 @@ export class OpenDatabase implements Database {
     this.#store = store;
     this.#port = port;
     this.#leave = leave;
+    this.#requester = new Requester(store, this);
+    store.holderListeners?.add(this.#reportHolder);
     const shared = this.#addConnection('shared');
     this.call = shared.call;
     this.callBuffer = shared.callBuffer;
@@ -48,6 +72,71 @@ export class OpenDatabase implements Database {
     return this.#addConnection('own');
   }
 
+  subscribe(
+    channels: string | readonly string[],
+    listener: MessageListener,
+  ): Promise<Subscription> {
+    return this.#subscribe('subscribe', channels, listener);
+  }
+
+  psubscribe(
+    patterns: string | readonly string[],
+    listener: MessageListener,
+  ): Promise<Subscription> {
+    return this.#subscribe('psubscribe', patterns, listener);
+  }
+
+  async #subscribe(
+    command: SubscribeCommand,
+    names: string | readonly string[],
+    listener: MessageListener,
+  ): Promise<Subscription> {
+    this.#checkOpen();
+    const subscription: LastingSubscription = new LastingSubscription(
+      this.#store,
+      command,
+      names,
+      listener,
+      () => this.#connections.delete(subscription),
+    );
+    this.#connections.add(subscription);
+    await subscription.begun;
+    return subscription;
+  }
+
+  async backup(folder: string | URL): Promise<void> {
+    const path = folder instanceof URL ? fileURLToPath(folder) : folder;
+    if (typeof path !== 'string' || path === '')
+      throw new TypeError(`the folder must be a path or a file URL, not ${shown(folder)}`);
+    this.#checkOpen();
+    const written = this.#backups.then(() => writeBackup(this.#store, path));
+    this.#backups = written.catch(() => undefined);
+    await written.catch((cause: Error) => {
+      throw new DatabaseError(
+        'NOT_SAVED',
+        `cannot write a backup to ${path}: ${cause.message}`,
+        cause,
+      );
+    });
+  }
+
+  on(event: 'holder', listener: HolderListener): this {
+    if (event !== 'holder' || typeof listener !== 'function')
+      throw new TypeError("on takes the event 'holder' and a function");
+    this.#holderListeners.add(listener);
+    return this;
+  }
+
+  off(_event: 'holder', listener: HolderListener): this {
+    this.#holderListeners.delete(listener);
+    return this;
+  }
+
+  /** Deferred, because a listener may throw or call the database. */
+  readonly #reportHolder: HolderListener = (event) => {
+    for (const listener of this.#holderListeners) queueMicrotask(() => listener(event));
+  };
+
   #checkOpen(): void {
     const { isOver, failure } = this.#store;
     if (this.#closed !== null || isOver) throw closedError('database', failure);
@@ -66,6 +155,8 @@ export class OpenDatabase implements Database {
 
   async #close(): Promise<void> {
     await Promise.all([...this.#connections].map((connection) => connection.close()));
+    await Promise.all([this.#requester.close(), this.#backups]);
+    this.#store.holderListeners?.delete(this.#reportHolder);
     if (await this.#leave()) return;
     const message =
       'the database is closed, but its last writes could not be saved: the option log shows why';

@@ -10,7 +10,7 @@ export type DatabaseErrorCode =
   | 'NO_REPLY'
   /** The command needs another kind of connection, or the database has no port. */
   | 'UNSUPPORTED'
-  /** The database is closed, but its last writes could not be saved. */
+  /** The database is closed, but its last writes could not be saved. Or a backup has failed. */
   | 'NOT_SAVED';
 
 /** A database could not do what was asked for. Wrong options and arguments are a `TypeError`. */

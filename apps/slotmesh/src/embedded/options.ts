@@ -18,6 +18,7 @@ const REFUSED: readonly (readonly [names: RegExp, reason: string])[] = [
     /^(dir|appendonly|appenddirname|appendfilename)$/,
     'the folder that is given to open() decides where the data are stored',
   ],
+  [/^slotmesh-rest-/, 'db.rest serves @upstash/redis without a port'],
   [/^(logfile|always-show-logo)$/, 'the log goes to the option log'],
   [
     /^(daemonize|supervised|pidfile|io-threads|shutdown-on-.*)$/,
@@ -80,7 +81,12 @@ function check(folder: string | null, options: OpenOptions = {}): CheckedOptions
       'shared and readOnly exclude each other: readOnly alone reads a folder in use',
     );
   }
-  const defaults = { save: '', appendonly: folder === null ? 'no' : 'yes' };
+  const defaults = {
+    save: '',
+    appendonly: folder === null ? 'no' : 'yes',
+    // A backup must not wait for further replicas.
+    'repl-diskless-sync-delay': '0',
+  };
   const given = checkDirectives(config, refusal);
   const build = (directives: Directives): Config =>
     guarded(configOf({ ...defaults, ...directives }, extensions), readOnly);

@@ -19,7 +19,7 @@ export function checkServed(command: readonly (string | Uint8Array)[], isShared:
   if (NEED_CLIENT.has(name)) {
     throw new DatabaseError(
       'UNSUPPORTED',
-      `${name} needs a Redis client: connect one through db.Connector or db.url`,
+      `${name} needs a Redis client: connect one through db.Connector or db.url${/^P?SUBSCRIBE/.test(name) ? `, or call db.${name.toLowerCase()}` : ''}`,
     );
   }
   if (isShared && NEED_OWN_CONNECTION.has(name)) {

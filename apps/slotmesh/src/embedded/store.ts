@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { DatabaseConnection } from './api.ts';
+import type { DatabaseConnection, HolderListener } from './api.ts';
 import type { Wishes } from './options.ts';
 
 /** `shared` is for `db.call`, and `own` for `db.connect()`. */
@@ -18,9 +18,13 @@ export interface Backend {
 export interface Store extends Backend {
   /** The value of `requirepass`. */
   readonly password: string;
+  /** How long `close` waits for earlier calls. */
+  readonly closeMsMax: number;
   /** It has ended, perhaps by SHUTDOWN or by {@link failure}. */
   readonly isOver: boolean;
   readonly failure: unknown;
+  /** Missing if the holder never changes. */
+  readonly holderListeners?: Set<HolderListener>;
   /** Applies the options of a later opener. Rejects with the reason if that is not possible. */
   adopt(wishes: Wishes): Promise<void>;
   /** Resolves to a port on which it listens; 0 asks for any. A chosen port keeps the process alive. */

@@ -14,9 +14,10 @@ export class ChildProgram {
   #stopping = false;
 
   /** Starts the program in a file. */
-  constructor(path: string, args: readonly string[]) {
+  constructor(path: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}) {
     // A session of its own: Ctrl-C reaches us alone, and we stop the processes in order.
     this.#child = spawn(process.execPath, [path, ...args], {
+      env: { ...process.env, ...variables },
       detached: true,
       windowsHide: true,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

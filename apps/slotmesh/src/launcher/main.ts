@@ -110,6 +110,10 @@ class Launcher {
     if (this.#options.sentinelPort !== undefined && !shape.singleShard) {
       throw new UsageError('--sentinel-port needs --single-shard');
     }
+    const { rest } = this.#options;
+    if (rest && !(rest.token ?? process.env.SLOTMESH_REST_TOKEN)) {
+      throw new UsageError('--rest-port needs --rest-token, or the variable SLOTMESH_REST_TOKEN');
+    }
     await this.#checkPorts(portsOf(shape));
     directory.write(shape);
     return shape;
@@ -212,7 +216,7 @@ class Launcher {
 
   /** Rejects with a {@link UsageError} if a port that the user has chosen, or that belongs to them, is taken. */
   async #checkPorts(ports: readonly number[]): Promise<void> {
-    const { proxyPort, dashboardPort, bind } = this.#options;
+    const { proxyPort, dashboardPort, bind, rest } = this.#options;
     if (!(await isFree(0, bind)))
       throw new UsageError(`--bind ${bind} is no address of this machine`);
     const uses = ports.flatMap((port): [number, string][] => [
@@ -233,6 +237,7 @@ class Launcher {
       throw new UsageError(`--dashboard-port ${dashboardPort} is a port of the nodes or the proxy`);
     }
     if (dashboardPort) uses.push([dashboardPort, ' (dashboard)']);
+    if (rest) uses.push([rest.port, ' (HTTP)']);
     for (const [port, use] of uses) {
       for (const host of port === dashboardPort ? [HOST] : this.#binding.addresses) {
         if (!(await isFree(port, host))) throw new UsageError(`port ${port} is taken${use}`);
@@ -246,11 +251,12 @@ class Launcher {
     directory: DataDirectory,
     { proxySettings }: Protection,
   ): Promise<number | null> {
-    const { proxyPort } = this.#options;
+    const { proxyPort, rest } = this.#options;
     if (proxyPort === 0) return null;
     const order: ProxyOrder = {
       settings: {
         ...proxySettings,
+        ...(rest && { restPort: rest.port, restTls: proxySettings.tlsCertFile !== undefined }),
         bind: this.#binding.addresses,
         cluster: nodes.map(({ port }) => ({ host: HOST, port })),
         logFile: directory.proxyLog,
@@ -260,14 +266,15 @@ class Launcher {
           ? [DEFAULT_PROXY_PORT, DEFAULT_PROXY_PORT + PORTS_TRIED - 1]
           : [proxyPort, proxyPort],
     };
-    this.#proxy = new ChildProgram(PROXY_PROGRAM, [JSON.stringify(order)]);
+    const variables = rest?.token ? { SLOTMESH_REST_TOKEN: rest.token } : {};
+    this.#proxy = new ChildProgram(PROXY_PROGRAM, [JSON.stringify(order)], variables);
     try {
       const port = (await this.#proxy.ready()) as number;
       this.#reportEnd('the proxy', this.#proxy, `${RESTART}.`);
       return port;
     } catch (error) {
       const message = `the proxy did not start: ${(error as Error).message}`;
-      if (proxyPort !== null) throw new Error(message);
+      if (proxyPort !== null || rest) throw new Error(message);
       complain(message);
       return null;
     }
@@ -341,10 +348,17 @@ class Launcher {
       `${formatRows([['port', 'process', 'serves', 'node id'], ...rows])}\n` +
         `Connect:\n${formatRows(connect)}Without redis-cli:\n  ${ownClient}\n\n${note}${this.#binding.note}` +
         (this.#dashboard === null ? '' : `Dashboard: ${this.#dashboard.url}\n`) +
+        restVariables(this.#options, protection) +
         `Files and logs: ${this.#shown(directory.path)}\n` +
         'The cluster is ready. Ctrl-C stops it.\n',
     );
   }
+}
+
+function restVariables({ rest }: LauncherOptions, { proxySettings }: Protection): string {
+  if (rest === undefined) return '';
+  const url = `UPSTASH_REDIS_REST_URL=${proxySettings.tlsCertFile ? 'https' : 'http'}://${HOST}:${rest.port}\n`;
+  return rest.token ? `${url}UPSTASH_REDIS_REST_TOKEN=${rest.token}\n` : url;
 }
 
 function complain(message: string): void {

@@ -29,6 +29,8 @@ export interface LauncherOptions {
   readonly preset?: string;
   /** Sentinel port of the first node, the others follow; missing = none. */
   readonly sentinelPort?: number;
+  /** The proxy's port for HTTP clients. Without a token, that of the environment counts. */
+  readonly rest?: { readonly port: number; readonly token: string | undefined };
   /** null = not given: as the cluster in the directory has it, or 1. */
   readonly databases: number | null;
   /** The files of extensions, absolute. */
@@ -63,6 +65,8 @@ const WITH_VALUE = [
   '--proxy-port',
   '--dashboard-port',
   '--sentinel-port',
+  '--rest-port',
+  '--rest-token',
   '--databases',
   '--dir',
   '--loadmodule',
@@ -100,6 +104,8 @@ Example:
                       With it, --primaries 1 --replicas 2 and two primaries fail over too
   --single-shard      one primary and ${SINGLE_SHARD_REPLICAS} replicas; commands may cross slots, and there are 16 databases
   --sentinel-port N   with --single-shard: the nodes answer as Sentinels, on N and the ports after it
+  --rest-port N       the proxy also serves Upstash's HTTP protocol; most such programs need --single-shard
+  --rest-token TEXT   the token for that port (SLOTMESH_REST_TOKEN)
   --databases N       numbered databases (1)
   --loadmodule FILE   an extension for all nodes; may be repeated, and is needed at each start
   --dir PATH          where the nodes keep their files (.slotmesh)
@@ -157,7 +163,14 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
     PORT_MAX - NODES_MAX,
   );
   const preset = values.get('--preset');
+  const restPort = whole('--rest-port', values.get('--rest-port'), 1, PORT_MAX);
+  const token = values.get('--rest-token');
+  if (restPort === null && token !== undefined)
+    throw new UsageError('--rest-token needs --rest-port');
+  if (restPort !== null && portOrNone('--proxy-port') === 0)
+    throw new UsageError('--rest-port needs a proxy');
   return {
+    ...(restPort !== null && { rest: { port: restPort, token } }),
     ...(preset !== undefined && { preset }),
     ...(sentinelPort !== null && { sentinelPort }),
     tls: flags.has('--tls'),

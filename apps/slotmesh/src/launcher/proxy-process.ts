@@ -10,11 +10,18 @@ export interface ProxyOrder {
   readonly ports: readonly [number, number];
 }
 
+/** Not in the argument, which the process list shows. */
+const TOKENS = {
+  restToken: (process.env.SLOTMESH_REST_TOKEN ?? '').trim(),
+  restReadonlyToken: (process.env.SLOTMESH_REST_READONLY_TOKEN ?? '').trim(),
+};
+
 async function start({ settings, ports: [first, last] }: ProxyOrder): Promise<RedisProxy> {
   for (let port = first; ; port++) {
     try {
       return await RedisProxy.start({
         ...settings,
+        ...(settings.restPort !== undefined && TOKENS),
         [settings.tlsCertFile ? 'tlsPort' : 'port']: port,
       });
     } catch (error) {

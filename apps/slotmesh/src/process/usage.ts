@@ -6,6 +6,9 @@ export const USAGE: string = `Usage: slotmesh [/path/to/redis.conf] [--directive
 Without a command it starts one server, on port 6379 or the next free one. It takes the configuration
 files and options of redis-server.
 
+For @upstash/redis and other HTTP clients:
+  slotmesh --rest-port 8079 --rest-token SECRET
+
 With the same line on every machine, the servers form a cluster and heal it by themselves:
   slotmesh --join db1,db2,db3 --pass-file FILE --preset store   loses no acknowledged write
   slotmesh --join db1,db2,db3 --pass-file FILE --preset cache   evicts, and keeps no data on disk
@@ -58,6 +61,7 @@ Example:
   --preset NAME      store or cache: the defaults of a recommended setup; with --join, one shard of three nodes
   --memory-limit N   the memory that the preset divides, such as 2gb (that of the container or machine)
   --pass-file FILE   reads the password from a file; --pass-env NAME reads it from a variable
+  --rest-port N      serves Upstash's HTTP protocol; it needs --rest-token TEXT or SLOTMESH_REST_TOKEN
   --print-config     prints the resulting directives, and starts nothing
   --shards N         with --join: the shards of a new cluster
   --replicas N       with --join: the replicas of each shard (0, or 2 with a preset)

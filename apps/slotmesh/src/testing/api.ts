@@ -20,6 +20,8 @@ export interface ServerOptions {
   readonly now?: Instant;
   /** Whether the ports speak TLS, with certificates that are made for this start. Default false. */
   readonly tls?: boolean;
+  /** Whether a further port serves Upstash's HTTP protocol. A cluster needs `proxy` for it. Default false. */
+  readonly rest?: boolean;
   /** Called with each line that a server logs; those of a cluster begin with the port of the node or proxy. Default: they are dropped. */
   readonly log?: (line: string) => void;
 }
@@ -48,6 +50,14 @@ export type ReplyValue = string | number | bigint | null | ReplyValue[];
 export interface TestTls {
   /** The authority that has signed the servers' certificate, in PEM. */
   readonly ca: string;
+}
+
+/** The options for `new Redis(…)` of `@upstash/redis`. */
+export interface TestRest {
+  /** Such as `http://127.0.0.1:41235`. */
+  readonly url: string;
+  readonly token: string;
+  readonly readOnlyToken: string;
 }
 
 /** What all servers in a test can do. */
@@ -83,6 +93,8 @@ export interface ServerBase {
 export interface Lifetime {
   /** With the option `tls`: what clients of its ports have to trust. `connect`, `call` and `Connector` need none of it. */
   readonly tls?: TestTls | undefined;
+  /** With the option `rest`. */
+  readonly rest?: TestRest | undefined;
   /**
    * Lets time pass at once: keys expire, commands time out, failovers happen. Otherwise time passes as it does everywhere. Of a long time only
    * the first and the last seconds pass event by event, so what is due in between happens at the end of it.

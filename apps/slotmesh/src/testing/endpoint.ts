@@ -6,11 +6,13 @@ import { type Reply, ReplyError, VerbatimText } from '@slotmesh/resp';
 import { type CommandArgument, encodedCommand } from '../in-process/argument.ts';
 import { CommandError } from '../in-process/command-error.ts';
 import { keepAlive } from '../in-process/keep-alive.ts';
-import type { ReplyValue } from './api.ts';
+import type { ReplyValue, TestRest } from './api.ts';
 import type { Clockwork } from './clockwork.ts';
 import { TestingError } from './errors.ts';
 import type { Gateway } from './gateway.ts';
 import { MemoryStream } from './memory-stream.ts';
+import { openRestPort, type RestPort } from './rest-port.ts';
+import type { Security } from './secure-listener.ts';
 
 export interface EndpointParts {
   readonly servers: MemoryServers;
@@ -33,6 +35,7 @@ export class Endpoint {
   readonly url: string;
   readonly #parts: EndpointParts;
   readonly #machine: EndpointMachine;
+  #restPort: RestPort | null = null;
   #isStopped = false;
 
   constructor(parts: EndpointParts, machine: EndpointMachine) {
@@ -45,6 +48,16 @@ export class Endpoint {
     this.url = `${gateway.tls === undefined ? 'redis' : 'rediss'}://${login}${this.host}:${this.port}`;
     // The socket of the client decides whether the process stays alive.
     gateway.leadTo(() => this.#open().unref());
+  }
+
+  get rest(): TestRest | undefined {
+    return this.#restPort?.rest;
+  }
+
+  async serveRest(security: Security | undefined, log: (line: string) => void): Promise<void> {
+    const { password } = this.#parts;
+    const connect = (): Duplex => this.#open().unref();
+    this.#restPort = await openRestPort({ host: this.host, password, security, log, connect });
   }
 
   connect(): Duplex {
@@ -96,6 +109,7 @@ export class Endpoint {
   /** Ends the machine's process for good, and closes the port. */
   async end(): Promise<void> {
     this.#isStopped = true;
+    this.#restPort?.close();
     this.#machine.kill();
     await this.#parts.gateway.close();
   }

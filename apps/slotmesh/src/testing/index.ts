@@ -12,6 +12,7 @@ export type {
   TestCluster,
   TestNode,
   TestProxy,
+  TestRest,
   TestServer,
   TestTls,
 } from './api.ts';

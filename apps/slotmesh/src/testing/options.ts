@@ -31,6 +31,7 @@ export interface CheckedOptions {
   /** Where the clock starts; null: at the real time. */
   readonly startMs: number | null;
   readonly tls: boolean;
+  readonly rest: boolean;
   readonly primaries: number;
   readonly replicas: number;
   readonly durable: boolean;
@@ -44,6 +45,7 @@ const SERVER_OPTIONS = [
   'extensions',
   'log',
   'now',
+  'rest',
   'tls',
 ] satisfies (keyof ServerOptions)[];
 const CLUSTER_OPTIONS = [
@@ -75,6 +77,7 @@ export function checkClusterOptions(
       `durable needs ${DURABLE_NODES_MIN} nodes, primaries and replicas, not ${count}`,
     );
   }
+  if (checked.rest && checked.proxy === null) throw new TypeError('rest needs the option proxy');
   if (count <= NODES_MAX) return checked;
   throw new TypeError(`${count} nodes are too many for one process: ${NODES_MAX} at most`);
 }
@@ -86,8 +89,8 @@ function check(
 ): CheckedOptions {
   checkNames(options, names);
   const { config = {}, data = {}, log = () => undefined, tls = false, durable = false } = options;
-  const { singleShard = false } = options;
-  for (const [name, value] of Object.entries({ tls, durable, singleShard })) {
+  const { singleShard = false, rest = false } = options;
+  for (const [name, value] of Object.entries({ tls, durable, singleShard, rest })) {
     if (typeof value === 'boolean') continue;
     throw new TypeError(`${name} must be true or false, not ${shown(value)}`);
   }
@@ -111,6 +114,7 @@ function check(
     log: (line) => log(printable(line)),
     startMs: options.now === undefined ? null : instantMs(options.now, 'now: '),
     tls,
+    rest,
     durable,
     primaries,
     replicas: whole('replicas', options.replicas ?? (singleShard ? SINGLE_SHARD_REPLICAS : 1), 0),
@@ -127,5 +131,6 @@ function whole(name: string, value: number, least: number): number {
 
 function refusal(directive: string): string | null {
   if (directive.startsWith('tls-')) return 'give the option tls';
+  if (directive.startsWith('slotmesh-rest-')) return 'give the option rest';
   return CHOSEN_HERE.has(directive) ? 'it is chosen for each server' : null;
 }

@@ -8,6 +8,7 @@ import type { TestTls } from './api.ts';
 /** TLS for any number of gateways. It ends there: the servers behind them see plain connections. */
 export interface Security {
   readonly tls: TestTls;
+  readonly identity: { readonly cert: string; readonly key: string };
   /** Returns a function that takes a socket through its handshake. */
   handshaker(secured: (socket: Socket) => void): (socket: Socket) => void;
 }
@@ -17,6 +18,7 @@ export function createSecurity(): Security {
   const identity = authority.issue({ name: 'server', hosts: ['127.0.0.1', 'localhost'] });
   return {
     tls: { ca: authority.cert },
+    identity,
     handshaker(secured) {
       const server = createServer(identity, secured);
       server.on('tlsClientError', (_error, socket) => socket.destroy());

@@ -12,6 +12,7 @@ import type {
   TestCluster,
   TestNode,
   TestProxy,
+  TestRest,
   TestTls,
 } from './api.ts';
 import { Clockwork } from './clockwork.ts';
@@ -31,6 +32,10 @@ const DEFAULTS = { 'cluster-node-timeout': '2000' };
  * Starts a Redis Cluster inside this process, on free ports. It needs no files, and does not keep the process alive. Rejects with a `TypeError`
  * if an option is wrong.
  */
+export function startCluster(
+  options: ClusterOptions & { readonly proxy: true | ProxyOptions; readonly rest: true },
+): Promise<TestCluster & { readonly proxy: TestProxy; readonly rest: TestRest }>;
+/** The same, for options that may not ask for HTTP. */
 export function startCluster(
   options: ClusterOptions & { readonly proxy: true | ProxyOptions },
 ): Promise<TestCluster & { readonly proxy: TestProxy }>;
@@ -53,6 +58,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
     if (checked.durable) await cluster.makeDurable();
     // Forming the cluster has taken seconds of its own time.
     await cluster.rewind();
+    if (checked.rest) await cluster.proxy?.serveRest(security, checked.log);
     return cluster;
   } catch (error) {
     await cluster.stop();
@@ -117,6 +123,10 @@ class RunningCluster implements TestCluster {
       const isMeant = (node: TestNode) => node.host === host && node.port === port;
       return (this.nodes.find(isMeant) ?? this.#first).connect();
     });
+  }
+
+  get rest(): TestRest | undefined {
+    return this.proxy?.rest;
   }
 
   /** Creates the initial data. */

@@ -2,7 +2,7 @@
 
 import { MemoryServers } from '@slotmesh/memory-host';
 import { connectorOf, type StreamConnector } from '../in-process/connector.ts';
-import type { ServerOptions, TestServer, TestTls } from './api.ts';
+import type { ServerOptions, TestRest, TestServer, TestTls } from './api.ts';
 import { Clockwork } from './clockwork.ts';
 import { type Duration, durationMs, type Instant, instantMs } from './duration.ts';
 import { Gateway, loadSecurity } from './gateway.ts';
@@ -15,12 +15,18 @@ import { RunningServer, type RunningServerParts } from './running-server.ts';
  * Starts a Redis server inside this process, on a free port. It needs no files, and does not keep the process alive. Rejects with a `TypeError`
  * if an option is wrong.
  */
+export function startServer(
+  options: ServerOptions & { readonly rest: true },
+): Promise<TestServer & { readonly rest: TestRest }>;
+/** The same, for options that may not ask for HTTP. */
+export function startServer(options?: ServerOptions): Promise<TestServer>;
 export async function startServer(options: ServerOptions = {}): Promise<TestServer> {
-  const { directives, extensions, config, commands, log, startMs, tls } = checkServerOptions(
+  const { directives, extensions, config, commands, log, startMs, tls, rest } = checkServerOptions(
     options,
     {},
   );
-  const gateway = await Gateway.listen(await loadSecurity(tls));
+  const security = await loadSecurity(tls);
+  const gateway = await Gateway.listen(security);
   const servers = new MemoryServers(1, {
     directives,
     extensions,
@@ -35,6 +41,7 @@ export async function startServer(options: ServerOptions = {}): Promise<TestServ
     await server.restart();
     server.noteConfig();
     await server.execute(commands);
+    if (rest) await server.serveRest(security, log);
     return server;
   } catch (error) {
     await server.stop();

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import type { CommandTable } from '@slotmesh/command-table';
 import { errorCode } from '@slotmesh/io';
 import { keepAlive } from '../../in-process/keep-alive.ts';
-import type { DatabaseConnection } from '../api.ts';
+import type { DatabaseConnection, HolderListener } from '../api.ts';
 import { closedError, notOpened } from '../errors.ts';
 import { LocalStore, type StoreParts } from '../local-store.ts';
 import type { Wishes } from '../options.ts';
@@ -37,6 +37,7 @@ const pause = (ms: number): Promise<void> =>
 export class SharedStore implements Store {
   isOver = false;
   readonly failure: unknown = undefined;
+  readonly holderListeners: Set<HolderListener> = new Set();
   readonly #parts: StoreParts & { readonly folder: string };
   readonly #connections = new Set<LastingConnection>();
   readonly #scripts = new KnownScripts();
@@ -74,6 +75,10 @@ export class SharedStore implements Store {
 
   get password(): string {
     return this.#settings?.directives.requirepass ?? '';
+  }
+
+  get closeMsMax(): number {
+    return this.#settings?.closeMsMax ?? 0;
   }
 
   #commandTable(): CommandTable {
@@ -173,6 +178,7 @@ export class SharedStore implements Store {
     if (this.#role !== role) return role;
     this.#backend = backend;
     for (const connection of this.#connections) void connection.resume(backend);
+    for (const listener of this.holderListeners) listener({ isHolder: role instanceof Holder });
     return role;
   }
 
@@ -217,7 +223,7 @@ export class SharedStore implements Store {
     const connection = new LastingConnection(
       kind,
       {
-        closeMsMax: this.#settings?.closeMsMax ?? 0,
+        closeMsMax: this.closeMsMax,
         table: () => this.#commandTable(),
         wake: this.#wake,
         ran: (command) => this.#scripts.note(command),

@@ -1,0 +1,99 @@
+// One `db.subscribe` or `db.psubscribe`. It has a connection of its own, and subscribes again when that ends, as at a takeover.
+
+import type { Duplex } from 'node:stream';
+import { encodeCommand, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import { CommandError } from '../in-process/command-error.ts';
+import { shown } from '../in-process/shown.ts';
+import type { MessageListener, Subscription } from './api.ts';
+import { closedError } from './errors.ts';
+import type { Store } from './store.ts';
+
+const RETRY_MS = 100;
+
+export type SubscribeCommand = 'subscribe' | 'psubscribe';
+
+export class LastingSubscription implements Subscription {
+  /** Resolves when the server has confirmed all names for the first time. */
+  readonly begun: Promise<void>;
+  readonly #store: Store;
+  readonly #command: readonly string[];
+  readonly #listener: MessageListener;
+  readonly #onClosed: () => void;
+  #stream: Duplex | null = null;
+  #isClosed = false;
+
+  constructor(
+    store: Store,
+    command: SubscribeCommand,
+    names: string | readonly string[],
+    listener: MessageListener,
+    onClosed: () => void,
+  ) {
+    const list = [names].flat();
+    if (list.length === 0 || list.some((name) => typeof name !== 'string'))
+      throw new TypeError(`${command} needs a name or an array of names, not ${shown(names)}`);
+    if (typeof listener !== 'function')
+      throw new TypeError(`the listener must be a function, not ${shown(listener)}`);
+    this.#store = store;
+    this.#command = [command, ...new Set(list)];
+    this.#listener = listener;
+    this.#onClosed = onClosed;
+    this.begun = new Promise((resolve, reject) => this.#run(resolve).catch(reject));
+  }
+
+  async #run(onBegun: () => void): Promise<void> {
+    let hasBegun = false;
+    const onConfirmed = (): void => {
+      hasBegun = true;
+      onBegun();
+    };
+    try {
+      while (!this.#isClosed && !this.#store.isOver) {
+        await this.#listen(onConfirmed).catch((error: unknown) => {
+          if (!hasBegun) throw error;
+          return new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        });
+      }
+      throw closedError('database', this.#store.failure);
+    } finally {
+      await this.close();
+    }
+  }
+
+  /** Resolves when the connection has ended. */
+  async #listen(onConfirmed: () => void): Promise<void> {
+    const stream = await this.#store.stream('trusted');
+    this.#stream = stream;
+    const decoder = new ReplyDecoder({ strings: true });
+    await new Promise((resolve, reject) => {
+      stream.on('close', resolve).on('error', resolve).on('end', resolve);
+      stream.on('data', (chunk: Buffer) => {
+        decoder.push(chunk);
+        for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) {
+          if (reply instanceof ReplyError) reject(new CommandError(reply.code, reply.message));
+          else this.#take(reply as Reply[], onConfirmed);
+        }
+      });
+      if (this.#isClosed) stream.destroy();
+      else stream.write(encodeCommand(this.#command));
+    }).finally(() => stream.destroy());
+  }
+
+  #take(push: readonly Reply[], onConfirmed: () => void): void {
+    const [channel, last] = push.slice(-2);
+    if (last === this.#command.length - 1) onConfirmed();
+    if (typeof last !== 'string') return;
+    // An exception of the listener must not cost the other messages of this chunk.
+    queueMicrotask(() => this.#isClosed || this.#listener(last, channel as string));
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#stream?.destroy();
+    this.#onClosed();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

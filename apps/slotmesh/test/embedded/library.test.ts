@@ -1,0 +1,91 @@
+// Subscriptions, backups and the event of a new holder.
+
+import { readdirSync } from 'node:fs';
+import { Redis } from '@upstash/redis';
+import { expect, it } from 'vitest';
+import { until } from '../../../../scripts/testing/eventually.ts';
+import { forTest, testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { open } from '../../src/index.ts';
+import { listen } from '../rest/support.ts';
+import { openApart } from '../support/open-apart.ts';
+
+it('delivers messages of channels and patterns until the subscription is closed', async () => {
+  const db = forTest(await open({ port: false }));
+  const seen = [];
+  const subscription = await db.subscribe(['a', 'b', 'a'], (...args) => seen.push(args));
+  await db.psubscribe('n.*', (...args) => seen.push(args));
+  await db.call('PUBLISH', 'b', 2);
+  await db.call('EVAL', "redis.call('PUBLISH', 'n.é', 'x\\ny')", 0);
+  await until('both arrive', () => seen.length === 2);
+  expect(seen).toEqual([
+    ['2', 'b'],
+    ['x\ny', 'n.é'],
+  ]);
+  await subscription.close();
+  expect(await db.call('PUBLISH', 'a', 1)).toBe(0);
+  await expect(db.subscribe([], () => {})).rejects.toThrow(TypeError);
+  await db.call('ACL', 'SETUSER', 'default', '-subscribe');
+  await expect(db.subscribe('a', () => {})).rejects.toMatchObject({ code: 'NOPERM' });
+  await db.close();
+  await expect(db.subscribe('a', () => {})).rejects.toMatchObject({ code: 'CLOSED' });
+});
+
+it('tells of a new holder, and subscribes there', async () => {
+  const folder = testFolder();
+  const dbs = [];
+  for (let i = 0; i < 3; i++) dbs.push(await openApart(folder, { shared: true, port: false }));
+  const events = [];
+  for (const db of dbs) db.on('holder', ({ isHolder }) => events.push(isHolder));
+  const seen = [];
+  await dbs[1].subscribe('news', (message) => seen.push(message));
+  const redis = new Redis(dbs[2].rest);
+  const messages = await listen(redis, 'news');
+  await dbs[0].close();
+  await until(
+    'both receive again',
+    async () => (await redis.publish('news', 'a')) === 2 && seen.length > 0 && messages.length > 0,
+  );
+  expect(events.sort()).toEqual([false, true]);
+});
+
+it.each(['memory', 'folder', 'attached'])(
+  'copies one moment while writes continue: %s',
+  async (kind) => {
+    const [folder, copy] = [testFolder(), testFolder()];
+    if (kind === 'attached') await openApart(folder, { shared: true });
+    const db =
+      kind === 'memory'
+        ? forTest(await open())
+        : await openApart(folder, { shared: kind === 'attached' });
+    await db.backup(copy);
+    await db.call('EVAL', "for i = 1, 30000 do redis.call('SET', i, 0) end", 0);
+    let isDone = false;
+    const backup = db.backup(copy).finally(() => {
+      isDone = true;
+    });
+    for (let i = 1; !isDone; i++) await db.call('MSET', 1, i, 15_000, i, 30_000, i);
+    await backup;
+    expect(readdirSync(copy)).toEqual(['dump.rdb']);
+    for (const readOnly of [true, false]) {
+      const opened = await openApart(copy, { readOnly });
+      expect([
+        await opened.call('DBSIZE'),
+        new Set(await opened.call('MGET', 1, 15_000, 30_000)).size,
+      ]).toEqual([30_000, 1]);
+      await opened.backup(testFolder());
+    }
+    await expect(db.backup(copy)).rejects.toMatchObject({ code: 'NOT_SAVED' });
+  },
+);
+
+it('finishes a backup and requests before it closes', async () => {
+  const [folder, copy] = [testFolder(), testFolder()];
+  const db = await open(folder);
+  await db.call('SET', 'n', 1);
+  const [answer] = await Promise.all([
+    db.rest.request({ body: ['GET', 'n'] }),
+    db.backup(copy),
+    db.close(),
+  ]);
+  expect([answer, await (await openApart(copy)).call('GET', 'n')]).toEqual([{ result: '1' }, '1']);
+});

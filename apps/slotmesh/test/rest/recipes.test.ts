@@ -1,0 +1,43 @@
+// The manual's recipes for Bun and Nitro, as they are printed.
+
+import { execFile, spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+import { needProgram } from '../../../../scripts/testing/installed.ts';
+import { forTest, testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { startCluster } from '../../src/testing/index.ts';
+
+const PACKAGE = fileURLToPath(new URL('../..', import.meta.url));
+const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0', DO_NOT_TRACK: '1' };
+const run = async (cwd, file, ...args) =>
+  (await promisify(execFile)(file, args, { cwd, env })).stdout;
+
+function recipe(page, word) {
+  const blocks = readFileSync(join(PACKAGE, '../../docs', page), 'utf8').matchAll(
+    /```js\n(.*?)```/gs,
+  );
+  return [...blocks].find(([, code]) => code.includes(word))[1];
+}
+
+it("Bun's client works through the proxy, and after a failover", async ({ skip }) => {
+  needProgram('bun', spawnSync('bun', ['--version']).status === 0, skip);
+  const cluster = forTest(await startCluster({ proxy: true, durable: true }));
+  const code = recipe('clients.md', "from 'bun'").replace('7777', cluster.proxy.port);
+  expect(await run(PACKAGE, 'bun', '-e', code)).toBe('1\n');
+  cluster.nodeOf('visits').kill();
+  expect(await run(PACKAGE, 'bun', '-e', code)).toBe('2\n');
+});
+
+it("Nitro's module has no top-level await, and opens the folder once", async () => {
+  const folder = testFolder();
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(PACKAGE, join(folder, 'node_modules/slotmesh'));
+  writeFileSync(join(folder, 'db.mjs'), recipe('embedding.md', 'useDb'));
+  // `require` refuses a top-level await too.
+  const route = `const { useDb } = require('./db.mjs');
+    useDb().then(async (db) => console.log(db === (await useDb()), await db.call('INCR', 'visits')));`;
+  expect(await run(folder, process.execPath, '-e', route)).toBe('true 1\n');
+});
