@@ -46,7 +46,8 @@ it('makes no Secret beside those of the user', () => {
 it('opens the port for HTTP only with a Secret for its token', () => {
   expect(JSON.stringify(render())).not.toMatch(/\b8079\b/);
   const objects = render('--set', 'rest.existingSecret=tokens,tls.enabled=true');
-  const { args, env } = find(objects, 'Deployment').spec.template.spec.containers[0];
+  const { args, env } = find(objects, 'Deployment', 'slotmesh-proxy').spec.template.spec
+    .containers[0];
   expect(args.join(' ')).toContain('--rest-port 8079 --rest-tls yes');
   expect(env).toContainEqual({
     name: 'SLOTMESH_REST_TOKEN',

@@ -58,15 +58,17 @@ it('kills of the primary fail no request, and a subscriber keeps receiving', asy
   try {
     for (let kill = 0; kill < KILLS; kill++) {
       const primary = await eventually('a primary has both replicas in sync', async () => {
-        const infos = await Promise.all(
-          nodes.map(
-            async (node) => `${await node.call('INFO')}${await node.call('CLUSTER', 'INFO')}`,
-          ),
+        const infos = await Promise.all(nodes.map((node) => node.text('INFO', 'slotmesh')));
+        const index = infos.findIndex((info) =>
+          /durable_role:leader.*durable_member_count:3/s.test(info),
         );
-        const index = infos.findIndex(
-          (info) => /role:master/.test(info) && /durable_member_count:3/.test(info),
-        );
-        expect(index).not.toBe(-1);
+        expect(
+          index,
+          infos
+            .join()
+            .match(/durable_(role|stall).*/g)
+            ?.join(),
+        ).not.toBe(-1);
         return nodes[index];
       });
       await primary.kill();
