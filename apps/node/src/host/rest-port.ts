@@ -42,6 +42,7 @@ export async function prepareRestPort(
       origins: config.text('slotmesh-rest-origins').match(/[^\s,]+/g) ?? [],
       warn: (message) => log.warning(message),
       room: clients.handshakesMax,
+      isStopping: () => server.persistence.isEnding,
     });
   } catch (error) {
     throw new StartError(`slotmesh-rest-port: ${(error as Error).message}`);

@@ -70,6 +70,27 @@ it('gives each token its rights, also on one connection, and shows none', async 
   expect(seen + rest.node.log().replace(/^UPSTASH_.*/gm, '')).not.toContain('-secret');
 });
 
+it('fails and doubles no write at an orderly restart, if the client retries', async () => {
+  const rest = await startNode('--save', '3600 1');
+  const redis = clientOf(rest, {
+    enableAutoPipelining: false,
+    retry: { retries: 1000, backoff: () => 50 },
+  });
+  let answered = 0;
+  let isOver = false;
+  const callers = Promise.allSettled(
+    Array.from({ length: 8 }, async () => {
+      for (; !isOver; answered++) await redis.incr('n');
+    }),
+  );
+  await until('the load runs', () => answered > 50);
+  await rest.node.kill('SIGTERM');
+  isOver = true;
+  await rest.node.start();
+  expect((await callers).filter(({ reason }) => reason)).toEqual([]);
+  expect(await redis.get('n')).toBe(answered);
+});
+
 it('speaks HTTPS at a node, a proxy and a test cluster', async () => {
   const { files, client, remove } = testCertificates();
   onTestFinished(remove);

@@ -9,6 +9,17 @@ import type { Budget } from '../limits.ts';
 const BACKLOG_BYTES_MAX = 32 * 1024 * 1024;
 const COMMENT = utf8(':\n\n');
 
+let lastCopy: WeakRef<Buffer> | undefined;
+
+/** All subscribers get a message in the same turn, and one copy of it is enough. */
+function sharedCopy(bytes: Uint8Array): Buffer {
+  const last = lastCopy?.deref();
+  if (last?.equals(bytes)) return last;
+  const copy = Buffer.from(bytes);
+  lastCopy = new WeakRef(copy);
+  return copy;
+}
+
 export class EventStream implements RestPipe {
   readonly #response: ServerResponse;
   readonly #budget: Budget;
@@ -60,7 +71,7 @@ export class EventStream implements RestPipe {
 
   #send(bytes: Uint8Array): void {
     this.#isWriting = true;
-    this.#response.write(Buffer.from(bytes), this.#written);
+    this.#response.write(sharedCopy(bytes), this.#written);
   }
 
   readonly #written = (): void => {

@@ -20,6 +20,7 @@ const STRING_BYTES_MAX = 16 * 1024;
 export interface ConnectionOwner {
   readonly eventBudget: Budget;
   readonly isDraining: boolean;
+  isStopping(): boolean;
   warn(message: string): void;
 }
 
@@ -64,7 +65,9 @@ export class HttpConnection {
     this.#leftMs = IDLE_MS_MAX;
     request.on('data', body.write).on('end', () => {
       if (!response.headersSent) this.#leftMs = Number.POSITIVE_INFINITY;
-      body.close();
+      // The server would not run it. After a network error, the client tries again.
+      if (this.#owner.isStopping()) this.socket.destroy();
+      else body.close();
     });
   }
 
@@ -108,7 +111,11 @@ export class HttpConnection {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    const { socket } = this;
+    // A request that has not begun may safely be repeated elsewhere.
+    if (this.#requests[0]?.[0].readableEnded === false) socket.destroy();
     this.#session.close();
-    this.socket.destroy();
+    if (socket.destroyed || !socket.writableLength) socket.destroy();
+    else socket.setTimeout(TICK_MS, () => socket.destroy()).destroySoon();
   }
 }
