@@ -60,7 +60,7 @@ export type HolderListener = (event: { readonly isHolder: boolean }) => void;
 
 /** Lasts through takeovers, and keeps the process alive, until it or its database is closed. */
 export interface Subscription {
-  /** The listener is not called any more. May be called more than once. */
+  /** Resolves when the listener has had the messages that were published before. May be called more than once. */
   close(): Promise<void>;
   /** The same as {@link close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
@@ -94,15 +94,20 @@ export interface Database extends DatabaseConnection {
   readonly Connector: StreamConnector;
   /** For `new Redis(db.rest)` of `@upstash/redis`, which has typed commands. It needs no port and no password. */
   readonly rest: RestRequester;
-  /** Resolves when the subscription is in force. */
-  subscribe(channels: string | readonly string[], listener: MessageListener): Promise<Subscription>;
+  /** Resolves when the subscription is in force. `onGap` is called after each renewal, before which messages may have been missed. */
+  subscribe(
+    channels: string | readonly string[],
+    listener: MessageListener,
+    onGap?: () => void,
+  ): Promise<Subscription>;
   /** The same for patterns, such as `news.*`. */
   psubscribe(
     patterns: string | readonly string[],
     listener: MessageListener,
+    onGap?: () => void,
   ): Promise<Subscription>;
   /**
-   * Writes the data of one moment to a folder that `open` can open, while calls continue. It replaces an earlier backup there.
+   * Writes the data of one moment before it resolves to a folder that `open` can open, while calls continue. It replaces an earlier backup there.
    * Rejects with a `DatabaseError`.
    */
   backup(folder: string | URL): Promise<void>;

@@ -75,21 +75,24 @@ export class OpenDatabase implements Database {
   subscribe(
     channels: string | readonly string[],
     listener: MessageListener,
+    onGap?: () => void,
   ): Promise<Subscription> {
-    return this.#subscribe('subscribe', channels, listener);
+    return this.#subscribe('subscribe', channels, listener, onGap);
   }
 
   psubscribe(
     patterns: string | readonly string[],
     listener: MessageListener,
+    onGap?: () => void,
   ): Promise<Subscription> {
-    return this.#subscribe('psubscribe', patterns, listener);
+    return this.#subscribe('psubscribe', patterns, listener, onGap);
   }
 
   async #subscribe(
     command: SubscribeCommand,
     names: string | readonly string[],
     listener: MessageListener,
+    onGap?: () => void,
   ): Promise<Subscription> {
     this.#checkOpen();
     const subscription: LastingSubscription = new LastingSubscription(
@@ -97,7 +100,7 @@ export class OpenDatabase implements Database {
       command,
       names,
       listener,
-      () => this.#connections.delete(subscription),
+      { onGap, onClosed: () => this.#connections.delete(subscription) },
     );
     this.#connections.add(subscription);
     await subscription.begun;

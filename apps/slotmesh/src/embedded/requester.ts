@@ -6,6 +6,7 @@ import { CommandError } from '../in-process/command-error.ts';
 import type { Database, RestCall } from './api.ts';
 import { DatabaseError } from './errors.ts';
 import type { Store } from './store.ts';
+import { waitAtMost } from './wait-at-most.ts';
 
 /** No request comes from outside, so it protects nothing. */
 const TOKEN = 'embedded';
@@ -49,10 +50,7 @@ export class Requester {
 
   /** Waits for earlier requests, but not for ever. */
   async close(): Promise<void> {
-    await new Promise((resolve) => {
-      const timer = setTimeout(resolve, this.#store.closeMsMax);
-      void this.#answered.then(() => resolve(clearTimeout(timer)));
-    });
+    await waitAtMost(this.#store.closeMsMax, this.#answered);
     this.#disconnect();
   }
 
@@ -107,8 +105,9 @@ export class Requester {
       Buffer.from(run.replaceAll('%', ''), 'hex').toString(),
     );
     const head = command === 'subscribe' ? 'message' : `pmessage,${name}`;
-    const subscription = await this.#subscriber[command](name, (message, channel) =>
-      onMessage?.(`${head},${channel},${message}`),
+    const subscription = await this.#subscriber[command](
+      name,
+      (message, channel) => signal?.aborted || onMessage?.(`${head},${channel},${message}`),
     );
     signal?.addEventListener('abort', () => subscription.close());
     if (signal?.aborted) await subscription.close();

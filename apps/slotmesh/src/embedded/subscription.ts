@@ -7,10 +7,16 @@ import { shown } from '../in-process/shown.ts';
 import type { MessageListener, Subscription } from './api.ts';
 import { closedError } from './errors.ts';
 import type { Store } from './store.ts';
+import { waitAtMost } from './wait-at-most.ts';
 
 const RETRY_MS = 100;
 
 export type SubscribeCommand = 'subscribe' | 'psubscribe';
+
+interface SubscriptionEvents {
+  readonly onGap: (() => void) | undefined;
+  readonly onClosed: () => void;
+}
 
 export class LastingSubscription implements Subscription {
   /** Resolves when the server has confirmed all names for the first time. */
@@ -18,7 +24,8 @@ export class LastingSubscription implements Subscription {
   readonly #store: Store;
   readonly #command: readonly string[];
   readonly #listener: MessageListener;
-  readonly #onClosed: () => void;
+  readonly #events: SubscriptionEvents;
+  readonly #ended: Promise<void>;
   #stream: Duplex | null = null;
   #isClosed = false;
 
@@ -27,37 +34,40 @@ export class LastingSubscription implements Subscription {
     command: SubscribeCommand,
     names: string | readonly string[],
     listener: MessageListener,
-    onClosed: () => void,
+    events: SubscriptionEvents,
   ) {
     const list = [names].flat();
     if (list.length === 0 || list.some((name) => typeof name !== 'string'))
-      throw new TypeError(`${command} needs a name or an array of names, not ${shown(names)}`);
+      throw new TypeError(`${command} needs a name as text, or an array of at least one`);
     if (typeof listener !== 'function')
       throw new TypeError(`the listener must be a function, not ${shown(listener)}`);
+    if (events.onGap !== undefined && typeof events.onGap !== 'function')
+      throw new TypeError(`onGap must be a function, not ${shown(events.onGap)}`);
     this.#store = store;
     this.#command = [command, ...new Set(list)];
     this.#listener = listener;
-    this.#onClosed = onClosed;
-    this.begun = new Promise((resolve, reject) => this.#run(resolve).catch(reject));
+    this.#events = events;
+    let ended = Promise.resolve();
+    this.begun = new Promise((resolve, reject) => {
+      ended = this.#run(resolve).catch(reject);
+    });
+    this.#ended = ended.finally(events.onClosed);
   }
 
   async #run(onBegun: () => void): Promise<void> {
     let hasBegun = false;
     const onConfirmed = (): void => {
+      if (hasBegun) queueMicrotask(() => this.#events.onGap?.());
       hasBegun = true;
       onBegun();
     };
-    try {
-      while (!this.#isClosed && !this.#store.isOver) {
-        await this.#listen(onConfirmed).catch((error: unknown) => {
-          if (!hasBegun) throw error;
-          return new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-        });
-      }
-      throw closedError('database', this.#store.failure);
-    } finally {
-      await this.close();
+    while (!this.#isClosed && !this.#store.isOver) {
+      await this.#listen(onConfirmed).catch((error: unknown) => {
+        if (!hasBegun) throw error;
+        return new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      });
     }
+    throw closedError('database', this.#store.failure);
   }
 
   /** Resolves when the connection has ended. */
@@ -84,13 +94,15 @@ export class LastingSubscription implements Subscription {
     if (last === this.#command.length - 1) onConfirmed();
     if (typeof last !== 'string') return;
     // An exception of the listener must not cost the other messages of this chunk.
-    queueMicrotask(() => this.#isClosed || this.#listener(last, channel as string));
+    queueMicrotask(() => this.#listener(last, channel as string));
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    // The server still sends the messages that it has accepted.
+    this.#stream?.end();
+    await waitAtMost(this.#store.closeMsMax, this.#ended);
     this.#stream?.destroy();
-    this.#onClosed();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

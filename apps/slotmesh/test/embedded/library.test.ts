@@ -1,6 +1,6 @@
 // Subscriptions, backups and the event of a new holder.
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { Redis } from '@upstash/redis';
 import { expect, it } from 'vitest';
 import { until } from '../../../../scripts/testing/eventually.ts';
@@ -28,6 +28,44 @@ it('delivers messages of channels and patterns until the subscription is closed'
   await expect(db.subscribe('a', () => {})).rejects.toMatchObject({ code: 'NOPERM' });
   await db.close();
   await expect(db.subscribe('a', () => {})).rejects.toMatchObject({ code: 'CLOSED' });
+});
+
+it.each([false, true])(
+  'delivers a whole burst before it closes; attached: %s',
+  async (isAttached) => {
+    const folder = testFolder();
+    const holder = await openApart(folder, { shared: true });
+    const db = isAttached ? await openApart(folder, { shared: true }) : holder;
+    let count = 0;
+    await db.subscribe('c', () => count++);
+    await holder.call(
+      'EVAL',
+      "for i = 1, 40 do redis.call('PUBLISH', 'c', ARGV[1]) end",
+      0,
+      'x'.repeat(1_000_000),
+    );
+    await db.close();
+    expect(count).toBe(40);
+  },
+);
+
+it('tells of a gap when it has subscribed again', async () => {
+  const db = forTest(await open({ port: false }));
+  let gaps = 0;
+  await db.subscribe(
+    'c',
+    () => {},
+    () => gaps++,
+  );
+  await db.call('CLIENT', 'KILL', 'TYPE', 'pubsub');
+  await until('the gap is told', () => gaps > 0);
+  expect([await db.call('PUBLISH', 'c', 1), gaps]).toEqual([1, 1]);
+});
+
+it("writes no backup over a server's RDB file", async () => {
+  const folder = testFolder();
+  writeFileSync(`${folder}/dump.rdb`, 'data');
+  await expect(forTest(await open()).backup(folder)).rejects.toThrow('has a database');
 });
 
 it('tells of a new holder, and subscribes there', async () => {
@@ -65,7 +103,7 @@ it.each(['memory', 'folder', 'attached'])(
     });
     for (let i = 1; !isDone; i++) await db.call('MSET', 1, i, 15_000, i, 30_000, i);
     await backup;
-    expect(readdirSync(copy)).toEqual(['dump.rdb']);
+    expect(readdirSync(copy)).toEqual(['dump.rdb', 'slotmesh-backup.txt']);
     for (const readOnly of [true, false]) {
       const opened = await openApart(copy, { readOnly });
       expect([

@@ -84,6 +84,7 @@ export class Clients implements ClientOwner {
   readonly #clients = new Set<Client>();
   /** Clients that count no more, but have not read their last replies. */
   readonly #leaving = new Set<Client>();
+  readonly #direct = new WeakMap<Session, Connection>();
   #lastId = 0;
   /** New clients are not read yet. */
   #isDeferring = false;
@@ -163,7 +164,9 @@ export class Clients implements ClientOwner {
     if (!session.authenticated && this.#parts.auth.required) return UNAUTHENTICATED_OUTPUT;
     // The rules of replication have limits of their own.
     if (session.isReplica) return NO_OUTPUT_LIMITS;
-    return session.subscriptionCount > 0 ? this.#pubsubOutput : this.#normalOutput;
+    if (session.subscriptionCount === 0) return this.#normalOutput;
+    // A program that publishes a burst to itself cannot read before the turn ends.
+    return this.#direct.get(session)?.unsentBytes === 0 ? NO_OUTPUT_LIMITS : this.#pubsubOutput;
   }
 
   // ---- what clients need -------------------------------------------------------------------------------------------
@@ -231,6 +234,7 @@ export class Clients implements ClientOwner {
       isLocal: true,
       isUnixSocket: false,
     });
+    this.#direct.set(client.session, connection);
     client.session.authenticated = true;
     client.checkOutput();
     return client;
