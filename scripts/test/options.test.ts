@@ -21,6 +21,7 @@ import * as observer from '@slotmesh/observer';
 import * as rdb from '@slotmesh/rdb';
 import * as replication from '@slotmesh/replication';
 import * as resp from '@slotmesh/resp';
+import { RestGateway, type RestOptions } from '@slotmesh/rest';
 import * as router from '@slotmesh/router';
 import { type OpenOptions, open } from 'slotmesh';
 import * as testing from 'slotmesh/testing';
@@ -353,6 +354,18 @@ check<observer.ObserverOptions>(
   (options) => void observer.createObserver(options),
   ['host', 'seeds'],
 );
+check<RestOptions>(
+  'RestOptions',
+  {
+    token: 'a',
+    readOnlyToken: 'b',
+    origins: [],
+    onRepeat: ignore,
+    userTokens: { seal: () => '', open: () => null },
+  },
+  (options) => void new RestGateway(options),
+  ['token'],
+);
 check<OpenOptions>(
   'OpenOptions',
   { port: 0, config: {}, extensions: [], log: ignore, shared: false, readOnly: false },
@@ -362,7 +375,7 @@ check<OpenOptions>(
 check<Omit<testing.ClusterOptions, 'now' | 'proxy'>>(
   'ClusterOptions of slotmesh',
   {
-    ...{ config: {}, data: {}, extensions: [], log: ignore, tls: false },
+    ...{ config: {}, data: {}, extensions: [], log: ignore, tls: false, rest: false },
     ...{ primaries: 1, replicas: 0, durable: false, singleShard: false },
   },
   async (options) => (await testing.startCluster(options)).stop(),

@@ -14,12 +14,25 @@ const FULL: Grant = { isReadOnly: false, login: null };
 const READ_ONLY: Grant = { isReadOnly: true, login: null };
 const TOKEN = /^[!-~]{1,1024}$/;
 const ORIGIN = /^(\*|[a-z][a-z\d+.-]*:\/\/[a-z\d._:[\]-]+)$/;
+const OPTION_TYPES: Readonly<Record<keyof RestOptions, string>> = {
+  token: 'string',
+  readOnlyToken: 'string',
+  origins: 'array',
+  onRepeat: 'function',
+  userTokens: 'object',
+};
 const PREFLIGHT_SECONDS = '600';
 
 /** Throws a TypeError, which quotes no token. */
-export function checkOptions({ token, readOnlyToken, origins = [] }: RestOptions): void {
+export function checkOptions(options: RestOptions): void {
+  for (const [name, type] of Object.entries(OPTION_TYPES)) {
+    const value = options[name as keyof RestOptions];
+    if (value !== undefined && (Array.isArray(value) ? 'array' : typeof value) !== type)
+      throw new TypeError(`${name} must have the type ${type}`);
+  }
+  const { token, readOnlyToken, origins = [] } = options;
   if (!token) throw new TypeError('a token is needed');
-  if (![token, readOnlyToken || token].every((one) => typeof one === 'string' && TOKEN.test(one)))
+  if (![token, readOnlyToken || token].every((one) => TOKEN.test(one)))
     throw new TypeError('a token must have up to 1024 printable ASCII characters, and no space');
   if (readOnlyToken === token)
     throw new TypeError('the read-only token must differ from the other');
