@@ -25,7 +25,7 @@ function recipe(page, word) {
 it("Bun's client works through the proxy, and after a failover", async ({ skip }) => {
   needProgram('bun', spawnSync('bun', ['--version']).status === 0, skip);
   const cluster = forTest(await startCluster({ proxy: true, durable: true }));
-  const code = recipe('clients.md', "from 'bun'").replace('7777', cluster.proxy.port);
+  const code = recipe('proxy.md', "from 'bun'").replace('7777', cluster.proxy.port);
   expect(await run(PACKAGE, 'bun', '-e', code)).toBe('1\n');
   cluster.nodeOf('visits').kill();
   expect(await run(PACKAGE, 'bun', '-e', code)).toBe('2\n');
