@@ -5,6 +5,7 @@ import { isWord, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import type { Script } from './script-cache.ts';
+import { KEY_LOCKING, ScriptFlag } from './script-flags.ts';
 import { scriptsOf } from './scripts.ts';
 import { goesOn, keyCountAt, startRefusal } from './start-checks.ts';
 
@@ -126,5 +127,8 @@ export function scriptLoadCommand(
   // It runs during CLIENT PAUSE WRITE, as in Valkey. The replication offset must not advance then.
   const { server, session, isInner } = context;
   context.dirty = server.pause.mode === null || isInner || session.isPrimaryLink;
+  // If a replica would refuse it, clients load it again after NOSCRIPT.
+  if ((script.flags & ScriptFlag.allowKeyLocking) !== 0)
+    context.dirty &&= server.replication?.admitFeature?.(KEY_LOCKING) !== false;
   reply.latin1(script.name);
 }

@@ -18,6 +18,12 @@ export const ScriptFlag = {
   allowKeyLocking: 64,
 } as const;
 
+/** Other servers refuse code with this flag, so a replica announces it like an extension. */
+export const KEY_LOCKING = 'allow-key-locking';
+
+/** Every combination of flags is below this. */
+export const FLAG_SETS: number = 2 * Math.max(...Object.values(ScriptFlag));
+
 /** In the order in which FUNCTION LIST prints them. */
 export const SCRIPT_FLAG_NAMES: readonly (readonly [name: string, flag: number])[] = [
   ['no-writes', ScriptFlag.noWrites],
@@ -25,7 +31,7 @@ export const SCRIPT_FLAG_NAMES: readonly (readonly [name: string, flag: number])
   ['allow-stale', ScriptFlag.allowStale],
   ['no-cluster', ScriptFlag.noCluster],
   ['allow-cross-slot-keys', ScriptFlag.allowCrossSlot],
-  ['allow-key-locking', ScriptFlag.allowKeyLocking],
+  [KEY_LOCKING, ScriptFlag.allowKeyLocking],
 ];
 
 /** The flag of that name, 0 if there is none. */

@@ -14,7 +14,7 @@ import { Libraries, type Library } from './functions/libraries.ts';
 import { type CompiledScript, type Script, ScriptCache } from './script-cache.ts';
 import { ScriptEnd } from './script-ends.ts';
 import { LoadTime, ScriptEngine } from './script-engine.ts';
-import { commandFlagsOf, ScriptFlag, scriptHead } from './script-flags.ts';
+import { commandFlagsOf, FLAG_SETS, ScriptFlag, scriptHead } from './script-flags.ts';
 import { ScriptMemory } from './script-memory.ts';
 import { ScriptRunner } from './script-runner.ts';
 
@@ -143,7 +143,7 @@ export class Scripts implements ScriptHost {
   declared(command: Command, args: Arguments): Command {
     const flags = this.#flagsOf(command, args);
     if (flags === null || (flags & ScriptFlag.isOldStyle) !== 0) return command;
-    const key = command.id * 64 + flags;
+    const key = command.id * FLAG_SETS + flags;
     let declared = this.#declared.get(key);
     if (declared === undefined) {
       declared = command.withFlags(commandFlagsOf(command.flags, flags));

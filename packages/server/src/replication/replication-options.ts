@@ -1,6 +1,6 @@
 // The directives that replication follows, in its terms.
 
-import { announcedNames } from '@slotmesh/commands/internal';
+import { announcedNames, KEY_LOCKING } from '@slotmesh/commands/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
 import { IMPORT_EXTENSION } from '@slotmesh/slot-migration/internal';
 import type { Config } from '../config/config.ts';
@@ -35,6 +35,7 @@ export function replicationOptions(
     extensions: [
       ...(config.extensions.served.extensions?.flatMap(announcedNames) ?? []),
       ...(config.isOn('cluster-enabled') ? [IMPORT_EXTENSION] : []),
+      KEY_LOCKING,
     ],
     replicaModules: config.words('slotmesh-replica-modules'),
     backlogBytes: backlogBytes(config),

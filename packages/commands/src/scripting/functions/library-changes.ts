@@ -5,6 +5,7 @@
 
 import type { CommandContext } from '../../engine/context.ts';
 import { awaitDefinitions, sharedDefinitions } from '../../engine/definitions.ts';
+import { KEY_LOCKING, ScriptFlag } from '../script-flags.ts';
 import { scriptsOf } from '../scripts.ts';
 import type { Library } from './libraries.ts';
 import { libraryHead } from './library-code.ts';
@@ -44,6 +45,12 @@ export function addLibraries(
     context.error(context.server.budget.refuse('more libraries').message);
     return false;
   }
+  const refusal =
+    added.some(locksKeys) && context.server.replication?.admitExtension?.(KEY_LOCKING, false);
+  if (refusal) {
+    context.error(refusal);
+    return false;
+  }
   const changes = new Map<string, string | null>();
   if (policy === 'FLUSH') {
     for (const { name } of libraries) changes.set(name, null);
@@ -56,6 +63,10 @@ export function addLibraries(
   libraries.add(added, true);
   context.dirty = true;
   return true;
+}
+
+function locksKeys({ functions }: Library): boolean {
+  return [...functions.values()].some(({ flags }) => (flags & ScriptFlag.allowKeyLocking) !== 0);
 }
 
 /** Returns false after an error reply. */
