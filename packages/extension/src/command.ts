@@ -49,6 +49,8 @@ export interface Call {
   readonly executeBinary: Execute<Uint8Array>;
   /** This call needs one of the extension's `features`. While a replica lacks it, all get the changed bytes. @internal */
   usesFeature?(name: string): void;
+  /** The client expects Upstash's reply. What the handler writes must not depend on it. @internal */
+  readonly isUpstash?: boolean;
 }
 
 /** Returns the command. TypeScript infers the types of the handler's arguments from `args`. */

@@ -27,11 +27,14 @@ export const VISIT_WORK = 16;
 /** What one command may still spend. A replayed command has no limit, because its primary has accepted it. */
 export class Budget {
   readonly isLimited: boolean;
+  /** The reply lists the matches of `..` in Upstash's order. */
+  readonly listsNestedFirst: boolean;
   #work: number;
   #matches = MATCHES_MAX;
   #replyBytes = REPLY_BYTES_MAX;
 
-  constructor(isLimited: boolean, workMax: number = DEFAULT_WORK_MAX) {
+  constructor(isLimited: boolean, workMax: number = DEFAULT_WORK_MAX, listsNestedFirst = false) {
+    this.listsNestedFirst = listsNestedFirst;
     this.#work = workMax;
     this.isLimited = isLimited;
   }

@@ -131,6 +131,11 @@ export class DataContext {
     return this.session.isPrimaryLink && !this.session.isFromSlotmesh;
   }
 
+  /** The client expects Upstash's variant of the command. Replicas and files do not, so they must get its effect. @internal */
+  get isUpstash(): boolean {
+    return this.session.isUpstash;
+  }
+
   /** A client of a replica has sent the command. */
   get isAtReplica(): boolean {
     return this.server.availability.isReplica && !this.isFromPrimary;

@@ -28,6 +28,10 @@ export class HandlerCall implements Call {
     return this.#cursor.scope.isReplayed;
   }
 
+  get isUpstash(): boolean {
+    return this.#cursor.scope.context.isUpstash;
+  }
+
   get execute(): Call['execute'] {
     return this.#executor(false) as Call['execute'];
   }

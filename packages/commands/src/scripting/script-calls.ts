@@ -153,6 +153,7 @@ export class ScriptCalls {
     session.rights = caller.rights;
     session.readonly = caller.readonly;
     session.noTouch = caller.noTouch;
+    session.isUpstash = caller.isUpstash;
     session.reply.protocol = 2;
   }
 

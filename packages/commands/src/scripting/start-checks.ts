@@ -42,6 +42,8 @@ export function startRefusal(
 ): string | null {
   if ((flags & ScriptFlag.isOldStyle) === 0) {
     if ((flags & ScriptFlag.noCluster) !== 0 && !context.mayCrossSlots) return NO_CLUSTER;
+    // Upstash refuses the script only at its first write.
+    if (context.isUpstash) return null;
     return isReadOnly && (flags & ScriptFlag.noWrites) === 0 ? ONLY_READS : null;
   }
   return isStale(context.server) ? PRIMARY_DOWN : null;

@@ -164,6 +164,8 @@ export class Session {
   /** What the client holds of the memory budget, beside its {@link names}. Changed by client-budget.ts only. */
   heldBytes = 0;
   noTouch = false;
+  /** It gets Upstash's variants of commands. @internal */
+  isUpstash = false;
   /** Set by QUIT, by CLIENT KILL of the client itself, and by the host: send `reply`, then close; execute nothing more. */
   closeAfterReply = false;
   /** Set when the transport was told to close: later input is not executed. */

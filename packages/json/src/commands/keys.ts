@@ -18,7 +18,7 @@ export const documentType: ValueType = { name: 'ReJSON-RL', rdb: rdbFormat };
 export const WORK_LIMITS: WeakMap<Call, number> = new WeakMap();
 
 export function budgetOf(call: Call): Budget {
-  return new Budget(!call.isReplayed, WORK_LIMITS.get(call));
+  return new Budget(!call.isReplayed, WORK_LIMITS.get(call), call.isUpstash);
 }
 
 /** Throws RedisJSON's error, which is not WRONGTYPE, if the key has another type. */

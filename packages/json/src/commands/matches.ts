@@ -24,6 +24,11 @@ export function isComputed(target: Path | Expression): target is Expression {
   return 'kind' in target;
 }
 
+/** In the order in which a reply lists the matches. */
+function forEachListed(document: Document, path: Path, visit: (node: Node) => void): void {
+  forEachMatch(document, path, visit, document.budget.listsNestedFirst && !path.isLegacy);
+}
+
 /** The matches or the computed values of a read, off the heap. */
 export class Matches {
   /** The stored size of all matches, which is at least that of their text. */
@@ -37,7 +42,7 @@ export class Matches {
       return;
     }
     this.#document = document;
-    forEachMatch(document, path, (node) => {
+    forEachListed(document, path, (node) => {
       this.#ranges.push(node.start);
       this.#ranges.push(node.end);
       this.bytes += node.bytes;
@@ -89,7 +94,7 @@ export function mapMatches(
   convert: (node: Node) => number,
 ): Reply {
   const results: Reply[] = [];
-  forEachMatch(document, path, (node) => results.push(node.kind === kind ? convert(node) : null));
+  forEachListed(document, path, (node) => results.push(node.kind === kind ? convert(node) : null));
   return results;
 }
 
@@ -119,7 +124,7 @@ export function editMatches<T>(document: Document, path: Path, edit: Edit<T>): E
   const routes = new Routes();
   const found = new IntList();
   const order: number[] = [];
-  forEachMatch(document, path, (node) => {
+  forEachListed(document, path, (node) => {
     if (node.kind === edit.kind) order.push(found.length);
     found.push(node.kind === edit.kind ? routes.add(node) : NO_ROUTE);
   });

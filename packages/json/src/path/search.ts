@@ -24,9 +24,14 @@ export function firstMatch(document: Document, path: SegmentList): Node | null {
   return isFound ? node : null;
 }
 
-export function forEachMatch(document: Document, path: Path, visit: (node: Node) => void): void {
+export function forEachMatch(
+  document: Document,
+  path: Path,
+  visit: (node: Node) => void,
+  isNestedFirst = false,
+): void {
   const root = rootOf(document);
-  new Search().walk(root, meaningOf(path, document).segments, 0, root, (node) => {
+  new Search(isNestedFirst).walk(root, meaningOf(path, document).segments, 0, root, (node) => {
     document.budget.countMatch();
     visit(node);
     return false;
@@ -61,10 +66,17 @@ function fromStart(array: Node, index: number): number {
 }
 
 class Search {
+  readonly #isNestedFirst: boolean;
   #evaluator: Evaluator | null = null;
 
-  evaluatorFor({ budget }: Document): Evaluator {
-    this.#evaluator ??= new Evaluator(budget, (start, path) => this.#find(start, path));
+  constructor(isNestedFirst = false) {
+    this.#isNestedFirst = isNestedFirst;
+  }
+
+  evaluatorFor(document: Document): Evaluator {
+    // What a filter selects must not depend on the order.
+    if (this.#isNestedFirst) this.#evaluator ??= new Search().evaluatorFor(document);
+    this.#evaluator ??= new Evaluator(document.budget, (start, path) => this.#find(start, path));
     return this.#evaluator;
   }
 
@@ -108,12 +120,12 @@ class Search {
         return false;
       }
       case 'descendants': {
-        if (this.walk(node, segments, i + 1, root, visit)) return true;
+        if (!this.#isNestedFirst && this.walk(node, segments, i + 1, root, visit)) return true;
         const items = new Items(node);
         for (let item = items.next(); item !== null; item = items.next()) {
           if (this.walk(item, segments, i, root, visit)) return true;
         }
-        return false;
+        return this.#isNestedFirst && this.walk(node, segments, i + 1, root, visit);
       }
     }
   }

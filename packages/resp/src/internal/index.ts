@@ -6,4 +6,5 @@ export { latin1Bytes } from '../latin1.ts';
 export { withoutArguments, withoutPassword, withoutPasswordsOf } from '../passwords.ts';
 export { recognizeCopies } from '../recognize-copies.ts';
 export { fieldsOf, type Info, infoOf, isText, listOf, textOf } from '../reply-fields.ts';
+export { isUpstashName, UPSTASH_NAME_ENDING } from '../upstash-name.ts';
 export { isWord } from '../words.ts';

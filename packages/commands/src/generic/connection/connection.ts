@@ -2,6 +2,7 @@
 
 import { DEFAULT_USER } from '@slotmesh/acl';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { isUpstashName } from '@slotmesh/resp/internal';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.ts';
 import { SYNTAX_ERROR, WRONG_PASS } from '../../data/errors.ts';
@@ -68,6 +69,7 @@ export function resetCommand(context: CommandContext, _args: Arguments, reply: R
   session.asking = false;
   session.noEvict = false;
   session.noTouch = false;
+  session.isUpstash = false;
   // After CLIENT REPLY SKIP this reply is the one to be skipped.
   if (session.replyMode !== 'skip') session.replyMode = 'on';
   reply.protocol = 2;
@@ -131,6 +133,7 @@ export function helloCommand(context: CommandContext, args: Arguments, reply: Re
     return;
   }
   if (name !== null) session.name = name;
+  session.isUpstash = isUpstashName(session.name);
   context.server.clientBudget.count(session);
   if (version === 2 || version === 3) reply.protocol = version;
   replyWithGreeting(context, reply);

@@ -81,7 +81,8 @@ export function copyCommand(context: CommandContext, args: Arguments, reply: Rep
   if (options === null) return;
   const { session } = context;
   if (options.database === session.database && isSameArgument(args, 1, args, 2)) {
-    context.error(SAME_OBJECT);
+    if (context.isUpstash) reply.integer(0);
+    else context.error(SAME_OBJECT);
     return;
   }
   const target = context.server.databases[options.database];

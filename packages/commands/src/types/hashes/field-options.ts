@@ -39,7 +39,7 @@ export function fieldTimeAt(
   const timeMs = Number(value) * unit.factorMs + (unit.isRelative ? context.nowMs : 0);
   // Valkey takes later times. A replica must not refuse them, and nobody waits for the year 4199.
   // 0 would mean that the field never expires.
-  if (value >= 0 && (timeMs <= TIME_MAX || context.isReplayed)) {
+  if (value >= 0 && (timeMs <= TIME_MAX || context.isReplayed || context.isUpstash)) {
     return Math.max(1, Math.min(timeMs, TIME_MAX));
   }
   context.error(`ERR invalid expire time in '${context.command.fullName}' command`);

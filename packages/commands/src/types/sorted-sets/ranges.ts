@@ -70,7 +70,8 @@ function readRange(
   at: number,
   options: RangeOptions,
 ): MemberRange | null {
-  const problem = args.count > at + 3 ? readOptions(args, at + 3, at === 2, options) : null;
+  const problem =
+    args.count > at + 3 ? readOptions(context, args, at + 3, at === 2, options) : null;
   if (problem !== null) {
     context.error(problem);
     return null;
@@ -89,6 +90,7 @@ function readRange(
 
 /** Reads the options from argument `from` on. Returns the error if there is one. */
 function readOptions(
+  context: DataContext,
   args: Arguments,
   from: number,
   stores: boolean,
@@ -109,8 +111,11 @@ function readOptions(
     else return SYNTAX_ERROR;
   }
   const kind = options.kind ?? 'rank';
-  if (options.limit !== -1 && kind === 'rank') {
-    return `${SYNTAX_ERROR}, LIMIT is only supported in combination with either BYSCORE or BYLEX`;
+  // Upstash's ZRANGE also limits a range of ranks.
+  if (kind === 'rank' && (stores || !context.isUpstash)) {
+    if (options.limit !== -1)
+      return `${SYNTAX_ERROR}, LIMIT is only supported in combination with either BYSCORE or BYLEX`;
+    options.offset = 0;
   }
   if (options.withScores && kind === 'name') {
     return `${SYNTAX_ERROR}, WITHSCORES not supported in combination with BYLEX`;
@@ -122,8 +127,7 @@ function readOptions(
 function locate(range: MemberRange, sets: SortedSets, options: RangeOptions): void {
   const isReverse = options.isReverse === true;
   range.locate(sets, isReverse);
-  const { kind, limit } = options;
-  const offset = kind === null || kind === 'rank' ? 0 : options.offset;
+  const { offset, limit } = options;
   const length = range.end - range.start;
   const left = offset < 0 ? 0 : Math.max(length - offset, 0);
   const count = limit < 0 ? left : Math.min(left, limit);

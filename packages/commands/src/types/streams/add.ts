@@ -224,6 +224,11 @@ function readOptions(context: DataContext, args: Arguments, isAdd: boolean): boo
   options.idAt = i;
   const problem = readLimit(context, limit, isAdd);
   if (problem !== null) context.error(problem);
+  if (options.isApproximate && context.isUpstash) {
+    // Upstash trims exactly, up to the limit. With a policy, replicas get the resulting length.
+    options.isApproximate = false;
+    options.policy ??= 'KEEPREF';
+  }
   return problem === null;
 }
 

@@ -11,7 +11,12 @@ export const DELIVERY_COUNT_MAX: bigint = 2n ** 63n - 1n;
  * Selects the consumer whose name follows that of the group, and notes that it was seen. Creates it if it does not exist. `isActive`: it gets
  * entries that it has to acknowledge.
  */
-export function useConsumer(context: DataContext, names: GroupArguments, isActive: boolean): void {
+export function useConsumer(
+  context: DataContext,
+  names: GroupArguments,
+  isActive: boolean,
+  mayCreate = true,
+): void {
   const { groups } = streamsOf(context);
   const { nowMs } = context;
   const { args, key, group } = names;
@@ -23,6 +28,7 @@ export function useConsumer(context: DataContext, names: GroupArguments, isActiv
       groups.setSeen(nowMs, activeAtMs);
     return;
   }
+  if (!mayCreate) return;
   groups.createConsumer(args.buffer, start, end, nowMs, isActive ? nowMs : undefined);
   context.noted(args, key, KeyEventClass.stream, 'xgroup-createconsumer');
   propagateConsumer(context, names);

@@ -200,7 +200,9 @@ function readAsGroup(context: DataContext, args: Arguments, reply: ReplyWriter):
   const hasNext = FIRST.increment();
   const idle = isNew ? idleEntries(context, streams) : NO_ENTRIES;
   const hasNew = isNew && hasNext && streams.seek(FIRST);
-  useConsumer(context, OPTIONS, idle.length > 0 || (hasNew && OPTIONS.isAcknowledged));
+  // Upstash creates no consumer for a read with NOACK.
+  const mayCreate = !context.isUpstash || OPTIONS.isAcknowledged || !isNew || idle.length > 0;
+  useConsumer(context, OPTIONS, idle.length > 0 || (hasNew && OPTIONS.isAcknowledged), mayCreate);
   if (hasNew || !isNew || idle.length > 0) {
     addKey(args, reply.protocol);
     ENTRIES.begin(reply);
