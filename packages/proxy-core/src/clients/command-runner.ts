@@ -3,6 +3,7 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
+import { isUpstashName } from '@slotmesh/resp/internal';
 import { ASK_SERVER, crossSlotError, NO_KEYS, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
 import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
 import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';
@@ -370,6 +371,8 @@ export class CommandRunner {
       this.#sendToSlot(rule.slotOf(args) ?? client.homeSlot, args);
     } else if (command?.fullName === 'swapdb' && client.mode.isSingleShard) {
       this.#sendToSlot(ONLY_SLOT, args);
+    } else if (command?.fullName === 'monitor' && isUpstashName(client.name)) {
+      this.#subscriptions.monitor(args);
     } else {
       const name = command?.fullName.replace('|', ' ').toUpperCase();
       client.fail(`ERR ${name} is not available through the proxy: it ${rule.reason}`);

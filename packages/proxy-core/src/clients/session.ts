@@ -14,6 +14,7 @@ import {
   ProtocolError,
   UNAUTHENTICATED_COMMAND_LIMITS,
 } from '@slotmesh/resp';
+import { isUpstashName } from '@slotmesh/resp/internal';
 import type { ReplyPlace } from '@slotmesh/router';
 import type { ReplyMode } from '../commands/rule.ts';
 import { OWN_ACCESS } from '../nodes/accesses.ts';
@@ -179,7 +180,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   /** Everything that this client sends from now on takes the connections for its protocol, login and database. */
   #chooseAccess(protocol: 2 | 3, keepsSubscriptions = false): void {
     const { login, database } = this.identity;
-    const access = this.proxy.cluster.accesses.get({ protocol, login, database });
+    const isUpstash = isUpstashName(this.name);
+    const access = this.proxy.cluster.accesses.get({ protocol, login, database, isUpstash });
     if (access === this.access || this.#isClosed) return;
     this.access.clientCount--;
     access.clientCount++;

@@ -9,6 +9,7 @@ import type { ReplyPlace } from '@slotmesh/router';
 import type { SubscriptionRule } from '../commands/rule.ts';
 import { prefixOf } from '../cross-slot/databases.ts';
 import { copyArguments } from '../protocol/arguments.ts';
+import { Monitor } from '../pubsub/monitor.ts';
 import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
 import { costOfName, keyOf } from '../pubsub/subscription.ts';
 import { Subscriptions } from '../pubsub/subscriptions.ts';
@@ -39,6 +40,7 @@ export class SubscriptionCommands {
   readonly #changes: WaitingChange[] = [];
   /** Null before the first subscription. */
   #subscriptions: Subscriptions | null = null;
+  #monitor: Monitor | null = null;
 
   constructor(client: CommandClient) {
     this.#client = client;
@@ -86,6 +88,20 @@ export class SubscriptionCommands {
     });
     this.#subscriptions ??= new Subscriptions(client);
     if (!this.isChanging) this.#runFirst(this.#subscriptions);
+  }
+
+  monitor(args: Arguments): void {
+    const client = this.#client;
+    const monitor = new Monitor(client);
+    this.#monitor?.close();
+    this.#monitor = monitor;
+    client.runAlone(
+      args,
+      () => monitor.start(Math.max(1, client.proxy.settings.retrySeconds) * 1000),
+      () => {
+        monitor.isPassing = true;
+      },
+    );
   }
 
   #runFirst(subscriptions: Subscriptions): void {
@@ -141,6 +157,7 @@ export class SubscriptionCommands {
 
   /** Ends all subscriptions. */
   close(): void {
+    this.#monitor?.close();
     this.#subscriptions?.close();
     this.#subscriptions = null;
   }

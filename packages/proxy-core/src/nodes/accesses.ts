@@ -14,6 +14,8 @@ export interface AccessKey {
   /** Null: the proxy's own. */
   readonly login: Login | null;
   readonly database: number;
+  /** They get Upstash's variants of commands. */
+  readonly isUpstash?: boolean;
 }
 
 /** The group for the proxy's own commands. */
@@ -92,6 +94,7 @@ export class Accesses {
       database,
       readsReplicas,
       this.#asksForMoved,
+      key.isUpstash,
     );
     if (isOwn(key)) return greeting;
     return { ...greeting, onRefused: () => login && this.onLoginRefused(login) };
@@ -102,8 +105,8 @@ function isOwn({ login, database }: AccessKey): boolean {
   return login === null && database === 0;
 }
 
-function nameOf({ protocol, login, database }: AccessKey): string {
-  return JSON.stringify([protocol, login?.user, login?.password, database]);
+function nameOf({ protocol, login, database, isUpstash = false }: AccessKey): string {
+  return JSON.stringify([protocol, login?.user, login?.password, database, isUpstash]);
 }
 
 /** Without a password the proxy does not log in. */

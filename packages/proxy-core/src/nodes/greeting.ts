@@ -1,6 +1,7 @@
 // What the proxy sends first on each connection to a node.
 
 import { encodeCommands, loginCommands } from '@slotmesh/resp';
+import { UPSTASH_NAME_ENDING } from '@slotmesh/resp/internal';
 
 /** How the proxy logs in to the nodes, as itself or for a client. */
 export interface Login {
@@ -32,11 +33,13 @@ export function greetingFor(
   database: number,
   readsReplicas: boolean,
   asksForMoved = false,
+  isUpstash = false,
 ): Greeting {
   const commands = loginCommands({ user, password, protocol, database });
   if (readsReplicas) commands.push(['READONLY']);
   // A node with a Sentinel port redirects a connection with such a name. HELLO needs no permission.
-  if (asksForMoved) commands.push(['HELLO', String(protocol), 'SETNAME', 'slotmesh-cluster-proxy']);
+  const name = `slotmesh-cluster-proxy${isUpstash ? UPSTASH_NAME_ENDING : ''}`;
+  if (asksForMoved || isUpstash) commands.push(['HELLO', String(protocol), 'SETNAME', name]);
   return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas };
 }
 
