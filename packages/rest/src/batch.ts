@@ -46,11 +46,17 @@ export class Batch {
       const name = commands.wordAt(commands.lineEnd(at));
       const refusal = refusalOf(name, commands, at, reads);
       const scan = name === 'scan' ? withoutTypeOption(commands, at) : null;
-      if (refusal === null && scan === null) continue;
+      // Upstash accepts UNLINK without a key.
+      const isEmpty = name === 'unlink' && commands.countAt(at) === 1;
+      if (refusal === null && scan === null && !isEmpty) continue;
       for (const reply of yield* this.#send(offsets.slice(results.length, i), at))
         results.push(reply);
       if (refusal !== null) results.push(link.replies.addError(refusal));
       else if (scan !== null) results.push(yield* addTypes(link, (yield* link.call(...scan))[0]));
+      else {
+        results.push(link.replies.length);
+        link.replies.ascii(':0\r\n');
+      }
     }
     if (results.length === 0) return yield* this.#send(offsets, length);
     return results.concat(yield* this.#send(offsets.slice(results.length), length));
@@ -71,7 +77,9 @@ export class Batch {
     let results = yield* this.#sendTransaction(length + 1);
     if (onRepeat !== undefined && this.#isLost(results[length])) {
       onRepeat(length);
+      const lost = results[length];
       results = yield* this.#sendTransaction(length + 1);
+      results[length] = this.#afterRepeat(lost, results[length]);
     }
     if (replies.countAt(results[length]) === length) return replies.elementsAt(results[length]);
     const errors = results.flatMap((at) => replies.errorAt(at) ?? []);
@@ -84,7 +92,9 @@ export class Batch {
     // After a refused MULTI, the commands would run one by one.
     const error = link.replies.errorAt((yield* link.call('MULTI'))[0]);
     if (error !== null) throw new Refusal(400, error);
-    return yield* link.exchange(this.#commands.view(), count);
+    const results = yield* link.exchange(this.#commands.view(), count);
+    link.isUnbegun = false;
+    return results;
   }
 
   /** Sends commands that follow each other up to `end`. */
@@ -93,6 +103,7 @@ export class Batch {
     const { bytes } = this.#commands;
     const { onRepeat } = this.#shared.options;
     const results = yield* link.exchange(bytes.subarray(offsets[0], end), offsets.length);
+    link.isUnbegun = false;
     const first = onRepeat === undefined ? -1 : results.findIndex((at) => this.#isLost(at));
     if (first < 0) return results;
     // To keep the order, all later commands run again too. So none of them may be a write that is known to have run.
@@ -102,9 +113,16 @@ export class Batch {
     if (!results.every(mayRepeat)) return results;
     const count = offsets.length - first;
     onRepeat?.(count);
-    return results
-      .slice(0, first)
-      .concat(yield* link.exchange(bytes.subarray(offsets[first], end), count));
+    const again = yield* link.exchange(bytes.subarray(offsets[first], end), count);
+    return results.map((at, i) => (i < first ? at : this.#afterRepeat(at, again[i - first])));
+  }
+
+  /** An error of the second attempt must not suggest that the first had no effect. */
+  #afterRepeat(first: number, second: number): number {
+    const { replies } = this.#link;
+    const error = replies.errorAt(second);
+    if (error === null || !this.#isLost(first)) return second;
+    return replies.addError(`${error} (an earlier attempt may have been executed)`);
   }
 
   #isLost(reply: number): boolean {

@@ -38,7 +38,8 @@ export interface RestResponder {
 
 /** One direction of a connection. Bytes are valid only during the call. */
 export interface RestPipe {
-  write(bytes: Uint8Array): void;
+  /** `isUnbegun`, with commands: their request has had no effect yet, so its client could safely send it again. */
+  write(bytes: Uint8Array, isUnbegun?: boolean): void;
   close(): void;
 }
 

@@ -11,6 +11,8 @@ export class Link {
   readonly replies: RespValues = new RespValues();
   /** Why it is closed, or null. */
   failure: Refusal | null = null;
+  /** The current request has only logged in, or opened its transaction. */
+  isUnbegun = true;
   readonly #pipe: RestPipe;
   /** The offsets of the complete replies that nobody has taken. */
   #complete: number[] = [];
@@ -37,7 +39,7 @@ export class Link {
     this.#start = this.replies.length;
     this.#scanned = this.replies.length;
     if (this.failure !== null) throw this.failure;
-    if (count > 0) this.#pipe.write(commands);
+    if (count > 0) this.#pipe.write(commands, this.isUnbegun);
     while (this.#complete.length < count) {
       if (this.failure !== null) throw this.failure;
       yield;

@@ -13,6 +13,8 @@ import { formatOf, routeOf, tokenOf } from './request.ts';
 import { RespValues } from './resp-values.ts';
 
 const METHODS = ['POST', 'GET', 'PUT', 'HEAD'];
+/** slotmesh gives a client of this name Upstash's variants of commands. */
+const CLIENT_NAME = 'slotmesh-upstash';
 
 /** Serves the requests of one HTTP connection. */
 export interface RestSession {
@@ -120,6 +122,7 @@ export class Session implements RestSession {
     } finally {
       commands.clear();
       this.#link?.replies.clear();
+      if (this.#link !== null) this.#link.isUnbegun = true;
     }
   }
 
@@ -128,15 +131,16 @@ export class Session implements RestSession {
     if (this.#link?.failure || (this.#isOfUser && login === null)) this.#dropLink();
     this.#isOfUser = login !== null;
     if (this.#link !== null && login === null) return this.#link;
+    const isNew = this.#link === null;
     this.#link ??= new Link(this.#backend, this.#resume);
     const link = this.#link;
     const own = this.#backend.login?.() ?? [];
-    if (login === null && own.length === 0) return link;
-    const [reply] = yield* login === null ? link.call('AUTH', ...own) : link.exchange(login, 1);
-    // A server that lacks AUTH quotes its arguments.
-    const error = link.replies.errorAt(reply)?.split(', with args')[0];
-    if (error === undefined) return link;
-    throw new Refusal(error.startsWith('WRONGPASS') ? 401 : 503, error);
+    if (login !== null) checkLogin(link, yield* link.exchange(login, 1));
+    else if (own.length > 0) checkLogin(link, yield* link.call('AUTH', ...own));
+    if (!isNew) return link;
+    const hello = yield* link.call('HELLO', '2', 'SETNAME', CLIENT_NAME);
+    if (!link.replies.errorAt(hello[0])?.startsWith('ERR unknown command')) checkLogin(link, hello);
+    return link;
   }
 
   #dropLink(): void {
@@ -191,6 +195,12 @@ export class Session implements RestSession {
     this.#dropLink();
     events.close();
   }
+}
+
+function checkLogin({ replies }: Link, [reply]: readonly number[]): void {
+  // A server that lacks AUTH quotes its arguments.
+  const error = replies.errorAt(reply)?.split(', with args')[0];
+  if (error !== undefined) throw new Refusal(/^(WRONGPASS|NOAUTH)/.test(error) ? 401 : 503, error);
 }
 
 function asksForToken(commands: RespValues): boolean {

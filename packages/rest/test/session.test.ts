@@ -136,6 +136,22 @@ describe('a write that a proxy has lost', () => {
     expect(run(url, names, { onRepeat() {} })).toBe(sent);
   });
 
+  it.each([
+    ['/pipeline', 'incr'],
+    ['/multi-exec', 'EXEC'],
+  ])('stays in doubt if its repeat is refused: %s', (url, failing) => {
+    const errors = [
+      'ERR connection to the node lost, the command may have been executed',
+      'CLUSTERDOWN down',
+    ];
+    const { send } = scripted(([name]) => (name === failing ? `-${errors.shift()}\r\n` : ok()), {
+      onRepeat() {},
+    });
+    expect(send(url, [['incr', 'n']]).text).toContain(
+      'CLUSTERDOWN down (an earlier attempt may have been executed)',
+    );
+  });
+
   it('is not repeated without onRepeat', () => {
     expect(run('/pipeline', 'lost', {})).toBe('lost');
   });

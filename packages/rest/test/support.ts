@@ -21,8 +21,9 @@ export function scripted(answer, options = {}, chunkBytes = 1 << 30) {
           const args = Array.from({ length: count }, (_, i) =>
             Buffer.from(buffer.subarray(starts[i], ends[i])).toString(),
           );
-          received.push(args);
-          push(answer(args));
+          const isGreeting = args.join(' ') === 'HELLO 2 SETNAME slotmesh-upstash';
+          if (!isGreeting) received.push(args);
+          push(isGreeting ? '*0\r\n' : answer(args));
         }
       };
       return { write, close() {} };

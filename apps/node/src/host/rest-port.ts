@@ -42,7 +42,6 @@ export async function prepareRestPort(
       origins: config.text('slotmesh-rest-origins').match(/[^\s,]+/g) ?? [],
       warn: (message) => log.warning(message),
       room: clients.handshakesMax,
-      isStopping: () => server.persistence.isEnding,
     });
   } catch (error) {
     throw new StartError(`slotmesh-rest-port: ${(error as Error).message}`);
@@ -50,7 +49,13 @@ export async function prepareRestPort(
   const listeners = new Listeners(config, log, (place) =>
     listenForSockets(place, (socket) => {
       const backend: RestBackend = {
-        connect: (replies) => loaded.connectDirectly(socket, replies, clients.acceptWithToken),
+        connect: (replies) =>
+          loaded.connectDirectly(
+            socket,
+            replies,
+            clients.acceptWithToken,
+            () => server.persistence.isEnding,
+          ),
       };
       const security = config.isOn('slotmesh-rest-tls') ? certificates.context('clients') : null;
       rest.accept(

@@ -92,6 +92,7 @@ it.each(Object.keys(HOSTS))(
     await expect(redis.multi().incr('n').del().exec()).rejects.toThrow(/EXECABORT.*wrong number/);
     await expect(redis.exec(['SELECT', 1])).rejects.toThrow('not available over HTTP');
     expect(await redis.get('n')).toBe(2);
+    expect([await redis.copy('n', 'n'), await redis.unlink()]).toEqual(['NOT_COPIED', 0]);
     expect((await redis.scan(0, { match: 'l', withType: true, count: 1000 }))[1]).toEqual([
       { key: 'l', type: 'list' },
     ]);

@@ -19,6 +19,9 @@ class DirectConnection {
   readonly #socket: Socket;
   readonly #replies: RestPipe;
   readonly #handler: Handler;
+  readonly #isStopping: () => boolean;
+  /** The server has not got the last commands, and their request has had no effect. */
+  #isUnbegun = false;
   #isInServer = false;
   #isClosed = false;
 
@@ -26,7 +29,9 @@ class DirectConnection {
     socket: Socket,
     replies: RestPipe,
     accept: (connection: DirectConnection) => Handler,
+    isStopping: () => boolean,
   ) {
+    this.#isStopping = isStopping;
     this.remoteAddress = socket.remoteAddress ?? '';
     this.remotePort = socket.remotePort ?? 0;
     this.localAddress = socket.localAddress ?? '';
@@ -37,9 +42,14 @@ class DirectConnection {
   }
 
   /** A server must not be called while it writes. */
-  send(bytes: Uint8Array): void {
-    if (this.#isInServer) setImmediate((copy) => this.send(copy), bytes.slice());
-    else if (!this.#isClosed) this.#handler.onData(bytes);
+  send(bytes: Uint8Array, isUnbegun = false): void {
+    this.#isUnbegun = isUnbegun;
+    if (this.#isInServer) setImmediate((copy) => this.send(copy, isUnbegun), bytes.slice());
+    else if (isUnbegun && this.#isStopping()) this.destroy();
+    else if (!this.#isClosed) {
+      this.#isUnbegun = false;
+      this.#handler.onData(bytes);
+    }
   }
 
   write(bytes: Uint8Array): void {
@@ -54,6 +64,8 @@ class DirectConnection {
   destroy(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    // The client tries again only after a network error.
+    if (this.#isUnbegun) this.#socket.destroy();
     setImmediate(() => this.#handler.onClosed());
     this.#replies.close();
   }
@@ -71,14 +83,18 @@ class DirectConnection {
   resume(): void {}
 }
 
-/** The server sees a client with the addresses of `socket`. */
+/** The server sees a client with the addresses of `socket`. `isStopping`: it would not run a further write. */
 export function connectDirectly(
   socket: Socket,
   replies: RestPipe,
   accept: (connection: DirectConnection) => Handler,
+  isStopping: () => boolean = () => false,
 ): RestPipe {
-  const connection = new DirectConnection(socket, replies, accept);
-  return { write: (bytes) => connection.send(bytes), close: () => connection.destroy() };
+  const connection = new DirectConnection(socket, replies, accept, isStopping);
+  return {
+    write: (bytes, isUnbegun) => connection.send(bytes, isUnbegun),
+    close: () => connection.destroy(),
+  };
 }
 
 /** `stream` carries RESP, as a socket does. */

@@ -20,7 +20,6 @@ const STRING_BYTES_MAX = 16 * 1024;
 export interface ConnectionOwner {
   readonly eventBudget: Budget;
   readonly isDraining: boolean;
-  isStopping(): boolean;
   warn(message: string): void;
 }
 
@@ -65,9 +64,7 @@ export class HttpConnection {
     this.#leftMs = IDLE_MS_MAX;
     request.on('data', body.write).on('end', () => {
       if (!response.headersSent) this.#leftMs = Number.POSITIVE_INFINITY;
-      // The server would not run it. After a network error, the client tries again.
-      if (this.#owner.isStopping()) this.socket.destroy();
-      else body.close();
+      body.close();
     });
   }
 

@@ -17,8 +17,6 @@ interface RestServerOptions extends Omit<RestOptions, 'userTokens'> {
   readonly warn: (message: string) => void;
   /** How many more sockets the process can afford. */
   readonly room?: () => number;
-  /** Whether the server has stopped taking writes, for a shutdown. */
-  readonly isStopping?: () => boolean;
 }
 
 /** The `TlsServer` of `@slotmesh/io`. */
@@ -30,7 +28,6 @@ interface Handshaker {
 export class RestServer implements ConnectionOwner {
   readonly eventBudget: Budget = new Budget();
   readonly warn: (message: string) => void;
-  readonly isStopping: () => boolean;
   isDraining = false;
   readonly #gateway: RestGateway;
   readonly #room: () => number;
@@ -46,7 +43,6 @@ export class RestServer implements ConnectionOwner {
   constructor(options: RestServerOptions) {
     this.#gateway = new RestGateway({ ...options, userTokens: userTokensOf(options.token) });
     this.warn = options.warn;
-    this.isStopping = options.isStopping ?? (() => false);
     this.#room = options.room ?? (() => STRANGERS_MAX);
     const tick = (): void => {
       for (const connection of this.#connections) connection.tick();
