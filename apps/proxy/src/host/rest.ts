@@ -7,6 +7,8 @@ import type { RestBackend, RestOptions } from '@slotmesh/rest';
 import { type ProxySettings, SettingsError } from '../settings/settings.ts';
 
 export interface RestClients {
+  /** The connections that are not yet clients of the core. */
+  readonly newcomers: ReadonlySet<Socket>;
   accept(socket: Socket, id: number, tls: TlsServer | undefined): void;
   drain(): void;
   close(): void;
@@ -38,11 +40,16 @@ export async function startRest(
     ...(settings().restRepeatWrites !== false && { onRepeat }),
     warn: (message) => log.warning(message),
   });
+  const newcomers = new Set<Socket>();
   return {
+    newcomers,
     accept(socket, id, tls) {
+      newcomers.add(socket.once('close', () => newcomers.delete(socket)));
       const backend: RestBackend = {
-        connect: (replies) =>
-          connectDirectly(socket, replies, (connection) => core.accept(connection, id)),
+        connect(replies) {
+          newcomers.delete(socket);
+          return connectDirectly(socket, replies, (connection) => core.accept(connection, id));
+        },
         login: () => loginOf(settings()),
       };
       rest.accept(socket, backend, tls);

@@ -53,7 +53,7 @@ export class LocalWorker implements WorkerGroup {
 
   /** Includes those in their handshakes. */
   get clientCount(): number {
-    return this.#core.clientCount + this.#handshakes.size;
+    return this.#core.clientCount + this.#handshakes.size + (this.#rest?.newcomers.size ?? 0);
   }
 
   async start(port: number): Promise<void> {
@@ -67,8 +67,8 @@ export class LocalWorker implements WorkerGroup {
     const serve = (connection: ProxyConnection & { readonly tls: TlsPeer | undefined }) =>
       this.#core.accept(connection, id, usersOf(connection.tls, this.settings));
     if (isRest) {
-      socket.once('close', () => this.#peers?.clientLeft());
       this.#rest?.accept(socket, id, isTls ? server : undefined);
+      socket.once('close', () => this.#peers?.clientLeft());
     } else if (!isTls) Connection.accepted(socket, serve);
     else if (server === undefined) socket.destroy();
     else this.#handshakes.accept(socket, { server }, serve);
