@@ -4,6 +4,7 @@ import { MemoryFiles, newDisk } from '@slotmesh/memory-host';
 import { GuestNode } from '@slotmesh/node';
 import type { Config } from '@slotmesh/server';
 import type { DatabaseConnection } from './api.ts';
+import { checkBackup } from './backup-folder.ts';
 import { Caller } from './caller.ts';
 import { closedError } from './errors.ts';
 import type { CheckedOptions, Directives, Wishes } from './options.ts';
@@ -57,7 +58,9 @@ export class LocalStore implements Store {
     const { folder, options, writeLog, port, directives } = parts;
     const newConfig = (): Config => {
       const config = options.newConfig(directives);
-      if (folder !== null) config.note('dir', folder);
+      if (folder === null) return config;
+      config.note('dir', folder);
+      checkBackup(config);
       return config;
     };
     if (options.readOnly)

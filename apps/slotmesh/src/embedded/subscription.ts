@@ -56,14 +56,22 @@ export class LastingSubscription implements Subscription {
 
   async #run(onBegun: () => void): Promise<void> {
     let hasBegun = false;
+    let isRefused = false;
     const onConfirmed = (): void => {
       if (hasBegun) queueMicrotask(() => this.#events.onGap?.());
       hasBegun = true;
+      isRefused = false;
       onBegun();
     };
     while (!this.#isClosed && !this.#store.isOver) {
       await this.#listen(onConfirmed).catch((error: unknown) => {
         if (!hasBegun) throw error;
+        // A refusal may last, so the program must not learn of the gap only at its end.
+        if (error instanceof CommandError && !isRefused) {
+          isRefused = true;
+          process.emitWarning(`slotmesh cannot renew a subscription: ${error.message}`);
+          queueMicrotask(() => this.#events.onGap?.());
+        }
         return new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       });
     }

@@ -1,6 +1,6 @@
 // Subscriptions, backups and the event of a new holder.
 
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { Redis } from '@upstash/redis';
 import { expect, it } from 'vitest';
 import { until } from '../../../../scripts/testing/eventually.ts';
@@ -66,6 +66,53 @@ it("writes no backup over a server's RDB file", async () => {
   const folder = testFolder();
   writeFileSync(`${folder}/dump.rdb`, 'data');
   await expect(forTest(await open()).backup(folder)).rejects.toThrow('has a database');
+});
+
+it('replaces no backup that has become a database', async () => {
+  const copy = testFolder();
+  const db = forTest(await open());
+  await db.backup(copy);
+  const restored = await open(copy);
+  await restored.call('SET', 'later', 1);
+  await restored.call('SAVE');
+  await restored.close();
+  // As after a server without an append-only file.
+  rmSync(`${copy}/appendonlydir`, { recursive: true });
+  await expect(db.backup(copy)).rejects.toThrow('has a database');
+});
+
+it('opens no backup as an empty database', async () => {
+  const [failed, copy] = [testFolder(), testFolder()];
+  const db = forTest(await open());
+  await db.backup(copy);
+  await expect(open(copy, { config: { dbfilename: 'other.rdb' } })).rejects.toThrow(
+    'rename that to other.rdb',
+  );
+  await db.call('ACL', 'SETUSER', 'default', '-sync');
+  for (const folder of [failed, copy]) await expect(db.backup(folder)).rejects.toThrow('NOPERM');
+  for (const options of [{}, { readOnly: true }, { shared: true }])
+    await expect(open(failed, options)).rejects.toThrow('has not finished');
+  await db.call('ACL', 'SETUSER', 'default', '+sync');
+  await db.call('SET', 'k', 'v');
+  for (const folder of [failed, copy]) {
+    await db.backup(folder);
+    expect(await forTest(await open(folder)).call('GET', 'k')).toBe('v');
+  }
+});
+
+it('reports a gap while the renewal of a subscription is refused', async () => {
+  const db = forTest(await open());
+  let gaps = 0;
+  await db.subscribe(
+    'news',
+    () => undefined,
+    () => gaps++,
+  );
+  await db.call('ACL', 'SETUSER', 'default', 'resetchannels');
+  await until('the gap begins', () => gaps === 1);
+  await db.call('ACL', 'SETUSER', 'default', 'allchannels');
+  await until('the gap ends', () => gaps === 2);
+  expect(await db.call('PUBLISH', 'news', 'a')).toBe(1);
 });
 
 it('tells of a new holder, and subscribes there', async () => {

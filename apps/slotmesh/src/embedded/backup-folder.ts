@@ -1,0 +1,76 @@
+// The folder of a backup: an RDB file, and a mark that tells it from the data of a server.
+
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+} from 'node:fs';
+import { join, resolve } from 'node:path';
+import { replaceFile } from '@slotmesh/io';
+import { removeLeftovers } from '@slotmesh/io/internal';
+import type { Config } from '@slotmesh/server';
+
+const FILE = 'dump.rdb';
+const MARK = 'slotmesh-backup.txt';
+/** The start of an RDB file has its time and its replication offset. */
+const START_BYTES = 256;
+
+/** Replaces an earlier backup only with a complete one, and never a file that a server has saved since. */
+export async function storeBackup(
+  folder: string,
+  snapshot: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const [path, mark] = [join(folder, FILE), join(folder, MARK)];
+  mkdirSync(folder, { recursive: true });
+  const names = readdirSync(folder);
+  const earlier = names.includes(FILE) ? [startOf(path)] : [];
+  const marked = names.includes(MARK) ? readFileSync(mark, 'latin1').split(/\s+/) : [];
+  // `open` would prefer an append-only file to the backup.
+  if (
+    earlier.some((one) => !marked.includes(one)) ||
+    names.some((name) => name.startsWith('appendonly'))
+  )
+    throw new Error('the folder has a database. Choose another one');
+  const writeMark = (starts: readonly string[]): Promise<void> =>
+    replaceFile(
+      mark,
+      Buffer.from(`db.backup() may replace ${FILE} if it begins with:\n${starts.join('\n')}\n`),
+    );
+  async function* marking(): AsyncGenerator<Uint8Array> {
+    let start = Buffer.alloc(0);
+    for await (const chunk of snapshot) {
+      start = Buffer.concat([start, chunk.subarray(0, START_BYTES - start.length)]);
+      yield chunk;
+    }
+    // A crash leaves either file.
+    await writeMark([...earlier, start.toString('base64')]);
+  }
+  for (const one of [path, mark]) removeLeftovers(one);
+  if (marked.length === 0) await writeMark([]);
+  await replaceFile(path, marking());
+}
+
+/** Throws if the folder is that of a backup, and a server would start empty in it. */
+export function checkBackup(config: Config): void {
+  const has = (name: string): boolean => existsSync(resolve(config.text('dir'), name));
+  if (!has(MARK) || has(config.text('dbfilename')) || has(config.text('appenddirname'))) return;
+  throw new Error(
+    has(FILE)
+      ? `its backup is ${FILE}: rename that to ${config.text('dbfilename')}, or leave out dbfilename`
+      : `a backup to it has not finished. To start empty, delete ${MARK}`,
+  );
+}
+
+function startOf(path: string): string {
+  const start = Buffer.alloc(START_BYTES);
+  const file = openSync(path, 'r');
+  try {
+    return start.toString('base64', 0, readSync(file, start));
+  } finally {
+    closeSync(file);
+  }
+}
