@@ -958,6 +958,9 @@ importers:
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
+      '@slotmesh/rest':
+        specifier: workspace:^
+        version: link:../rest
       '@slotmesh/server':
         specifier: workspace:^
         version: link:../server

@@ -151,6 +151,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'slot-migration',
         'operator',
         'rdb',
+        'rest',
       ],
       pure: true,
       // Recordings are files for other tools as well, so they are in a format that those can read.

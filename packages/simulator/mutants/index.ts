@@ -13,6 +13,7 @@ import { ELECTIONS } from './elections.ts';
 import { EPOCHS } from './epochs.ts';
 import { BESIDE_EXEMPTIONS } from './exemptions.ts';
 import { FAILURES } from './failures.ts';
+import { HTTP } from './http.ts';
 import { IMPORT } from './import.ts';
 import { LEASE } from './lease.ts';
 import { LOST_WRITES } from './lost-writes.ts';
@@ -49,6 +50,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...DEFINITIONS,
   ...DURABLE,
   ...CACHE,
+  ...HTTP,
   ...TOOL,
   ...AUTOMATION,
   ...YEAR,

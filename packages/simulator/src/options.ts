@@ -107,6 +107,8 @@ export interface SimulationOptions {
   readonly singleShard?: boolean;
   /** The shards of the judge `durable` evict keys, and their data are disposable. No seed draws it. */
   readonly cache?: boolean;
+  /** The judge `durable` also has clients of the HTTP gateway. No seed draws it. */
+  readonly http?: boolean;
   /** The seed draws directives, limits and settings of the proxy, and the run ends with a restart: docs/configuration.md. */
   readonly configured?: boolean;
   /** Nodes can write their append-only files in the main thread, where a slow disk stalls them. By default in most runs with drawn faults. */
@@ -163,6 +165,7 @@ export const OPTION_RULES: OptionRules<SimulationOptions> = {
   durable: option.flag,
   singleShard: option.flag,
   cache: option.flag,
+  http: option.flag,
   configured: option.flag,
   inlineWrites: option.flag,
   extensions: option.flag,

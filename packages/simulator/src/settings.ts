@@ -154,6 +154,7 @@ export interface Settings
       | 'durable'
       | 'singleShard'
       | 'cache'
+      | 'http'
       | 'configured'
       | 'inlineWrites'
       | 'extensions'
@@ -221,6 +222,8 @@ export function optionsWith(
   if (given.durable !== undefined && !isDurable) {
     throw new SettingsError("only the judge 'durable' turns durable writes on or off");
   }
+  if (given.http && (!isDurable || given.cache))
+    throw new SettingsError("'http' needs the judge 'durable', without a cache");
   if (given.cache && !isDurable) throw new SettingsError("a cache needs the judge 'durable'");
   if (given.singleShard && !(isDurable && drawn.voters === 1)) {
     throw new SettingsError("a single shard needs the judge 'durable', and one voter");

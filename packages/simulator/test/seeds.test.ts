@@ -70,6 +70,11 @@ const CACHES = tasksOf(3, {
   voters: 1,
   faults: ['short-memory', 'stale-survivor'],
 });
+const OVER_HTTP = tasksOf(4, {
+  judge: 'durable',
+  http: true,
+  faults: ['member-crash', 'lost-primary'],
+});
 const NOT_DURABLE = tasksOf(3, {
   judge: 'durable',
   durable: false,
@@ -101,6 +106,7 @@ beforeAll(async () => {
     JUDGED_BY_DISKS,
     DURABLE,
     CACHES,
+    OVER_HTTP,
     NOT_DURABLE,
     JOINED,
     IMPORTED,
@@ -194,6 +200,14 @@ describe('the search', () => {
     expect(failuresOf(CACHES)).toBe('');
     expect(totals.operations.get('empty starts')).toBeGreaterThan(0);
     expect(totals.operations.get('evictions')).toBeGreaterThan(0);
+  });
+
+  test('the HTTP gateway repeats writes, and loses none', () => {
+    const totals = new Totals();
+    for (const task of OVER_HTTP) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(OVER_HTTP)).toBe('');
+    for (const outcome of ['served', 'repeated', 'judged'])
+      expect(totals.operations.get(`${outcome} requests`)).toBeGreaterThan(0);
   });
 
   test(`${DURABLE_SEEDS} seeds with durable writes find nothing, and without them lost writes`, () => {

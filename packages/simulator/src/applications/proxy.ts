@@ -6,6 +6,7 @@ import {
   VirtualProcess,
   type VirtualSocket,
 } from '@slotmesh/memory-host';
+import type { Connection, ConnectionHandler } from '@slotmesh/server';
 import { drawLimits } from '../configuration/draws.ts';
 import type { Dice } from '../random.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
@@ -57,10 +58,18 @@ export function startProxy(
 export type Connect = (to: Place, events?: LineEvents) => Line;
 
 /** Starts the machine of the applications. */
-export function clientMachine({ time, network }: ClusterWorld): Connect {
+export function clientMachine(world: ClusterWorld): Connect {
+  const open = clientSockets(world);
+  return (to, events) => new Line((handler) => open(to, handler), events);
+}
+
+/** The same, for applications that read the bytes themselves. */
+export function clientSockets({
+  time,
+  network,
+}: ClusterWorld): (to: Place, handler: ConnectionHandler) => Connection {
   const machine = new VirtualProcess(time);
-  return (to, events) =>
-    new Line((handler) => network.sockets.connect(machine, CLIENTS_HOST, to, handler), events);
+  return (to, handler) => network.sockets.connect(machine, CLIENTS_HOST, to, handler);
 }
 
 /** The connections that an application or the proxy has opened. */

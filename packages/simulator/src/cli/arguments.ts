@@ -134,6 +134,7 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       'singleShard',
     ),
     flag('cache', "'on': --judge durable with eviction and without data files", SWITCH, 'cache'),
+    flag('http', "'on': --judge durable with clients of the HTTP gateway", SWITCH, 'http'),
     flag('join', "'on', in place of --judge: a cluster that runs itself", SWITCH, 'join'),
     flag('import', "'on', in place of --judge: imports and Sentinel clients", SWITCH, 'import'),
     flag(

@@ -26,6 +26,7 @@ import type { Place, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Operation } from './data-types.ts';
 import { startDrill } from './drills.ts';
+import { HttpTraffic } from './http-traffic.ts';
 import type { DurableRule } from './invariants.ts';
 import { describe, type KeyHistory } from './key-history.ts';
 import { acceptLoss, coverSlots, fixDroppedSlots, takeOverAfterLoss, turnOn } from './operators.ts';
@@ -48,6 +49,7 @@ const DRILL_CHANCE = 0.4;
 /** The first shard has this many times the traffic and the faults of each other one. */
 const FOCUS = 6;
 const OPERATOR_EVERY_MS = 1000;
+const HTTP_EVERY_MS = 30;
 /** Clients are busiest right after a record has changed. */
 const BURST = 3;
 const BURST_MS = 30;
@@ -67,6 +69,7 @@ export class DurableRun {
   readonly #dice: Dice;
   readonly #proxy: Place | null;
   readonly #traffic: Traffic;
+  readonly #http: HttpTraffic | null;
   readonly #watch: RecordWatch;
   readonly #slots: readonly number[];
   /** By slot: the last acknowledged write to a log. */
@@ -81,7 +84,9 @@ export class DurableRun {
     const shards = Math.min(voters, Math.max(1, replication.replicas));
     this.#world = world;
     this.#dice = world.dice('durable');
-    this.#proxy = this.#dice.chance(PROXY_CHANCE) || hasLastingFaults(world) ? PROXY : null;
+    this.#http = world.options.http ? new HttpTraffic(world) : null;
+    this.#proxy =
+      this.#dice.chance(PROXY_CHANCE) || hasLastingFaults(world) || this.#http ? PROXY : null;
     this.#slots = Array.from({ length: shards }, (_, i) =>
       Math.floor(((i + 0.5) * SLOT_COUNT) / voters),
     );
@@ -114,6 +119,7 @@ export class DurableRun {
     const starts = emptyStarts > 0 ? [['empty starts', emptyStarts] as const] : [];
     return new Map([
       ...this.#traffic.outcomes,
+      ...(this.#http?.outcomes ?? []),
       ['terms', terms],
       ['records', records],
       ...moves,
@@ -157,6 +163,8 @@ export class DurableRun {
       startProxy(world, { retrySeconds: 1, connections: dice.between(1, 2) });
     this.#traffic.subscribe();
     repeat(dice.logarithmic(20, 80), () => this.#traffic.act(dice.pick(world.history.busySlots)));
+    if (this.#http)
+      repeat(HTTP_EVERY_MS, () => this.#http?.act(dice.pick(world.history.busySlots)));
     repeat(OPERATOR_EVERY_MS, () => this.#acceptLosses());
   }
 
@@ -205,7 +213,7 @@ export class DurableRun {
     const unread = new Set(traffic.histories.filter(({ isJudged }) => isJudged));
     yield this.#eventually('N4', () => {
       keepAlive(world);
-      return traffic.readAll(unread);
+      return traffic.readAll(unread) ?? this.#http?.audit() ?? null;
     });
     this.#judge();
     yield this.#eventually('N3', () => {

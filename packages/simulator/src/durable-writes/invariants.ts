@@ -131,6 +131,7 @@ export const DURABLE_RULES = {
   N13: 'The cluster tool takes no node from a serving shard that needs it as a keeper or as a replica',
   N14: 'The cluster tool founds no second cluster',
   N15: 'A cache starts empty only when no member has its data',
+  N16: 'Over HTTP an acknowledged write has run, in order, and a refused one has not. It runs twice only if the gateway reports a repeat',
 } as const;
 
 export type DurableRule = keyof typeof DURABLE_RULES;

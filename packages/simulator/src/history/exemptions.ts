@@ -10,7 +10,7 @@ export const EXCUSED_RULES = {
   admin: 'C1 C3',
   'lost-target': 'C1 C3',
   'doubled-key': 'C1 C3',
-  waived: 'N1 N2',
+  waived: 'N1 N2 N16',
   'no-lease': 'A10 A11 C5',
   'durable-primary': 'A10 A11',
   'forced-failover': 'C5',
