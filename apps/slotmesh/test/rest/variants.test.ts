@@ -28,6 +28,8 @@ const VARIANTS = [
   ['FCALL_RO run 1 k INCR', error('write flag'), error('not allowed from read-only')],
   ['HSET k f v; HEXPIREAT k 1800000000000 FIELDS 1 f', error('invalid expire'), [1]],
   [`${STREAM}; XTRIM k MAXLEN ~ 1`, 0, 2],
+  [`${STREAM}; XTRIM k MAXLEN ~ 0 LIMIT 2`, 0, 2],
+  [`${STREAM}; XTRIM k MINID ~ 9 LIMIT 1 DELREF`, 0, 1],
   [`${STREAM}; XADD k MINID ~ 3 4-* f v; XLEN k`, 4, 2],
   [
     `${STREAM}; XGROUP CREATE k g 0; XREADGROUP GROUP g c NOACK STREAMS k >; XGROUP CREATECONSUMER k g c`,

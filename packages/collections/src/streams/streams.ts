@@ -351,13 +351,13 @@ export class Streams {
     let removed = 0;
     while (this.firstNode() && (minId !== null || this.length > lengthMax)) {
       const { liveCount } = entry;
-      if (limit > 0 && removed + liveCount > limit) break;
+      const left = limit > 0 ? Number(limit) - removed : liveCount;
       const isWhole =
         minId === null
           ? this.length - liveCount >= lengthMax
           : entry.last() && entry.id.compare(minId) < 0;
-      if (!isWhole) {
-        if (!isApproximate) removed += this.#trimNode(rule);
+      if (!isWhole || liveCount > left) {
+        if (!isApproximate) removed += this.#trimNode(rule, left);
         break;
       }
       this.change();
@@ -369,7 +369,7 @@ export class Streams {
   }
 
   /** Removes entries from the beginning of the first node, of which some stay. */
-  #trimNode({ lengthMax, minId }: TrimRule): number {
+  #trimNode({ lengthMax, minId }: TrimRule, countMax: number): number {
     const { entry } = this;
     const { liveCount, deletedCount } = entry;
     this.change();
@@ -379,7 +379,7 @@ export class Streams {
     for (let more = entry.first(); more; more = entry.next()) {
       const isKept =
         minId === null ? this.length - removed <= lengthMax : entry.id.compare(minId) >= 0;
-      if (isKept) break;
+      if (isKept || removed === countMax) break;
       if (entry.isDeleted) continue;
       this.#writer.markDeleted(entry.entryStart - entry.start);
       removed++;

@@ -79,7 +79,7 @@ export function trimReferenced(
 ): number {
   const streams = streamsOf(context);
   const { entry, maxDeletedId } = streams;
-  const { lengthMax, minId, limit } = rule;
+  const { lengthMax, minId, limit, isApproximate } = rule;
   const end = policy === 'ACKED' ? readByAll(streams) : null;
   const deletedBefore = new StreamId().copy(maxDeletedId);
   const lastBehindKept = new StreamId();
@@ -91,8 +91,9 @@ export function trimReferenced(
     ID.copy(entry.id);
     const isExcess = minId === null ? streams.length > lengthMax : ID.compare(minId) < 0;
     if (!isExcess || (end !== null && ID.compare(end) > 0)) break;
+    if (limit > 0 && removed >= limit) break;
     if (ID.compare(NODE_END) > 0) {
-      if (isLastNode || (limit > 0 && removed + entry.liveCount > limit)) break;
+      if (isLastNode || (isApproximate && limit > 0 && removed + entry.liveCount > limit)) break;
       entry.last();
       NODE_END.copy(entry.id);
       isLastNode =
