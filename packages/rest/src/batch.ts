@@ -7,9 +7,9 @@ import type { Link, Steps } from './link.ts';
 import { ARRAY, type RespValues } from './resp-values.ts';
 import { addTypes, withoutTypeOption } from './scan-types.ts';
 
-/** The proxy's errors for a write that was in flight to a failed node, and for a command before it. */
+/** The proxy's errors for a write or a slow read that was in flight to a failed node, and for a command before it. */
 const LOST =
-  /^ERR connection to the node lost, the command may have been executed$|^TRYAGAIN slot \d+ refused this command/;
+  /^ERR connection to the node lost, the command may have been executed|^TRYAGAIN slot \d+ refused this command/;
 
 /** What the sessions of a gateway share. */
 export interface Shared {
