@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   readSync,
+  writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { replaceFile } from '@slotmesh/io';
@@ -35,11 +36,6 @@ export async function storeBackup(
     names.some((name) => name.startsWith('appendonly'))
   )
     throw new Error('the folder has a database. Choose another one');
-  const writeMark = (starts: readonly string[]): Promise<void> =>
-    replaceFile(
-      mark,
-      Buffer.from(`db.backup() may replace ${FILE} if it begins with:\n${starts.join('\n')}\n`),
-    );
   async function* marking(): AsyncGenerator<Uint8Array> {
     let start = Buffer.alloc(0);
     for await (const chunk of snapshot) {
@@ -47,10 +43,15 @@ export async function storeBackup(
       yield chunk;
     }
     // A crash leaves either file.
-    await writeMark([...earlier, start.toString('base64')]);
+    const starts = [...earlier, start.toString('base64')].join('\n');
+    await replaceFile(
+      mark,
+      Buffer.from(`db.backup() may replace ${FILE} if it begins with:\n${starts}\n`),
+    );
   }
   for (const one of [path, mark]) removeLeftovers(one);
-  if (marked.length === 0) await writeMark([]);
+  // At once, so that an early crash leaves no folder that opens as an empty database.
+  if (marked.length === 0) writeFileSync(mark, '');
   await replaceFile(path, marking());
 }
 

@@ -98,12 +98,9 @@ export class Requester {
   /** Not through the gateway, whose stream would end at a takeover. */
   async #subscribe(
     command: keyof Subscriber,
-    segment: string,
+    name: string,
     { onMessage, signal }: RestCall,
   ): Promise<unknown> {
-    const name = segment.replace(/(%[\da-f]{2})+/gi, (run) =>
-      Buffer.from(run.replaceAll('%', ''), 'hex').toString(),
-    );
     const head = command === 'subscribe' ? 'message' : `pmessage,${name}`;
     const subscription = await this.#subscriber[command](
       name,

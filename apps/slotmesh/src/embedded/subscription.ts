@@ -69,7 +69,6 @@ export class LastingSubscription implements Subscription {
         // A refusal may last, so the program must not learn of the gap only at its end.
         if (error instanceof CommandError && !isRefused) {
           isRefused = true;
-          process.emitWarning(`slotmesh cannot renew a subscription: ${error.message}`);
           queueMicrotask(() => this.#events.onGap?.());
         }
         return new Promise((resolve) => setTimeout(resolve, RETRY_MS));

@@ -26,6 +26,7 @@ export interface EndpointParts {
 export interface EndpointMachine {
   readonly address: string;
   readonly port: number;
+  readonly isRunning?: boolean;
   kill(): void;
 }
 
@@ -57,7 +58,14 @@ export class Endpoint {
   async serveRest(security: Security | undefined, log: (line: string) => void): Promise<void> {
     const { password } = this.#parts;
     const connect = (): Duplex => this.#open().unref();
-    this.#restPort = await openRestPort({ host: this.host, password, security, log, connect });
+    this.#restPort = await openRestPort({
+      host: this.host,
+      password,
+      security,
+      log,
+      connect,
+      isDown: () => this.#machine.isRunning === false,
+    });
   }
 
   connect(): Duplex {

@@ -19,6 +19,7 @@ interface RestTarget {
   readonly security: Security | undefined;
   readonly log: (line: string) => void;
   connect(): Duplex;
+  isDown(): boolean;
 }
 
 export async function openRestPort({
@@ -27,6 +28,7 @@ export async function openRestPort({
   security,
   log,
   connect,
+  isDown,
 }: RestTarget): Promise<RestPort> {
   const { RestServer, connectByStream } = await import('@slotmesh/rest/internal');
   const tokens = { token: randomUUID(), readOnlyToken: randomUUID() };
@@ -39,6 +41,8 @@ export async function openRestPort({
   };
   const http = server.createHttpServer(backend, security?.identity);
   http.on('connection', (socket) => socket.unref());
+  // As with a dead process, the client gets a network error, and tries again.
+  http.prependListener('request', ({ socket }) => isDown() && socket.destroy());
   await once(http.listen({ host, port: 0, exclusive: true }), 'listening');
   http.unref();
   const url = `${security ? 'https' : 'http'}://${host}:${(http.address() as AddressInfo).port}`;

@@ -97,8 +97,8 @@ it.each(Object.keys(HOSTS))(
       { key: 'l', type: 'list' },
     ]);
 
-    const inboxes = [await listen(redis, 'room/é 1'), await listen(redis, 'room/?*', 'p')];
-    await redis.publish('room/é 1', { a: 'b,c' });
+    const inboxes = [await listen(redis, 'room/é %40'), await listen(redis, 'room/?*', 'p')];
+    await redis.publish('room/é %40', { a: 'b,c' });
     await until('both have the message', () => inboxes.every(({ length }) => length > 0));
     expect(inboxes.flat()).toEqual([{ a: 'b,c' }, { a: 'b,c' }]);
 
@@ -125,6 +125,26 @@ it('loses and doubles no write while its slot moves', async () => {
     ]);
   }
   expect(await redis.get('n')).toBe(40);
+});
+
+it('repeats a slow read whose primary has frozen', async () => {
+  const cluster = forTest(
+    await startCluster({ singleShard: true, durable: true, proxy: true, rest: true }),
+  );
+  const redis = clientOf(cluster.rest);
+  await redis.rpush('l', 'a');
+  cluster.primaries[0].pause();
+  expect(await redis.lrange('l', 0, -1)).toEqual(['a']);
+});
+
+it('gives a network error while a test server is down', async () => {
+  const server = forTest(await startServer({ rest: true }));
+  const redis = clientOf(server.rest);
+  await redis.ping();
+  server.kill();
+  await expect(redis.incr('n')).rejects.toThrow('fetch failed');
+  await server.restart();
+  expect(await redis.incr('n')).toBe(1);
 });
 
 it('gives the same replies and data by HTTP and by RESP', async () => {
