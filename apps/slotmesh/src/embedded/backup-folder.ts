@@ -1,6 +1,7 @@
 // The folder of a backup: an RDB file, and a mark that tells it from the data of a server.
 
 import {
+  appendFileSync,
   closeSync,
   existsSync,
   mkdirSync,
@@ -8,7 +9,6 @@ import {
   readdirSync,
   readFileSync,
   readSync,
-  writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { replaceFile } from '@slotmesh/io';
@@ -19,6 +19,7 @@ const FILE = 'dump.rdb';
 const MARK = 'slotmesh-backup.txt';
 /** The start of an RDB file has its time and its replication offset. */
 const START_BYTES = 256;
+const CHECKSUM_DIGITS = 12;
 
 /** Replaces an earlier backup only with a complete one, and never a file that a server has saved since. */
 export async function storeBackup(
@@ -28,13 +29,12 @@ export async function storeBackup(
   const [path, mark] = [join(folder, FILE), join(folder, MARK)];
   mkdirSync(folder, { recursive: true });
   const names = readdirSync(folder);
-  const earlier = names.includes(FILE) ? [startOf(path)] : [];
-  const marked = names.includes(MARK) ? readFileSync(mark, 'latin1').split(/\s+/) : [];
+  const isBackup = (): boolean => {
+    const line = lineOf(startOf(path));
+    return names.includes(MARK) && readFileSync(mark, 'latin1').includes(line);
+  };
   // `open` would prefer an append-only file to the backup.
-  if (
-    earlier.some((one) => !marked.includes(one)) ||
-    names.some((name) => name.startsWith('appendonly'))
-  )
+  if ((names.includes(FILE) && !isBackup()) || names.some((name) => name.startsWith('appendonly')))
     throw new Error('the folder has a database. Choose another one');
   async function* marking(): AsyncGenerator<Uint8Array> {
     let start = Buffer.alloc(0);
@@ -42,16 +42,13 @@ export async function storeBackup(
       start = Buffer.concat([start, chunk.subarray(0, START_BYTES - start.length)]);
       yield chunk;
     }
-    // A crash leaves either file.
-    const starts = [...earlier, start.toString('base64')].join('\n');
-    await replaceFile(
-      mark,
-      Buffer.from(`db.backup() may replace ${FILE} if it begins with:\n${starts}\n`),
-    );
+    // Earlier lines stay: a crash leaves either file, and another process may write a backup meanwhile.
+    appendFileSync(mark, lineOf(start), { flush: true });
   }
-  for (const one of [path, mark]) removeLeftovers(one);
+  removeLeftovers(path);
   // At once, so that an early crash leaves no folder that opens as an empty database.
-  if (marked.length === 0) writeFileSync(mark, '');
+  if (!names.includes(MARK))
+    appendFileSync(mark, 'db.backup() may replace the files with these checksums:');
   await replaceFile(path, marking());
 }
 
@@ -66,11 +63,16 @@ export function checkBackup(config: Config): void {
   );
 }
 
-function startOf(path: string): string {
+function lineOf(start: Uint8Array): string {
+  const { createHash } = process.getBuiltinModule('node:crypto');
+  return `\n${createHash('sha256').update(start).digest('hex').slice(0, CHECKSUM_DIGITS)}`;
+}
+
+function startOf(path: string): Uint8Array {
   const start = Buffer.alloc(START_BYTES);
   const file = openSync(path, 'r');
   try {
-    return start.toString('base64', 0, readSync(file, start));
+    return start.subarray(0, readSync(file, start));
   } finally {
     closeSync(file);
   }
