@@ -13,7 +13,11 @@ const ZERO = 0x30;
 /** No name of a command or an option is longer. */
 const WORD_BYTES_MAX = 64;
 
+/** Applications use few commands, so most names need no new string. */
+const RECENT: string[] = Array.from({ length: 256 }, () => '');
+
 const decoder = new TextDecoder();
+const lowerCase = (byte: number): number => (byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte);
 
 export class RespValues extends ByteWriter {
   /** The offset after the line at `at`. It exceeds the length if the line is incomplete. */
@@ -76,13 +80,16 @@ export class RespValues extends ByteWriter {
   wordAt(at: number): string {
     const { bytes } = this;
     const start = this.lineEnd(at);
-    const end = start + Math.min(this.sizeAt(at), WORD_BYTES_MAX);
-    let word = '';
-    for (let i = start; i < end && bytes[i] !== 0; i++) {
-      word += String.fromCharCode(
-        bytes[i] >= 0x41 && bytes[i] <= 0x5a ? bytes[i] | 0x20 : bytes[i],
-      );
-    }
+    const size = Math.min(this.sizeAt(at), WORD_BYTES_MAX);
+    const place = (bytes[start] * 31 + bytes[start + (size >> 1)] * 7 + size) & (RECENT.length - 1);
+    let word = RECENT[place];
+    let same = 0;
+    while (same < word.length && word.charCodeAt(same) === lowerCase(bytes[start + same])) same++;
+    if (same === size && word.length === size) return word;
+    word = '';
+    for (let i = start; i < start + size && bytes[i] !== 0; i++)
+      word += String.fromCharCode(lowerCase(bytes[i]));
+    RECENT[place] = word;
     return word;
   }
 

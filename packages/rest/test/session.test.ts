@@ -98,6 +98,12 @@ it('passes on no command that blocks or changes its connection', () => {
   ]);
 });
 
+it('does not take a command for an earlier one with a similar name', () => {
+  const { send, received } = scripted(ok);
+  send('/pipeline', [['SELECX'], ['SELECT'], ['SELEC\0'], ['SELECT'], ['SELECX']]);
+  expect(received.flat()).toEqual(['SELECX', 'SELEC\0', 'SELECX']);
+});
+
 it('runs nothing of a transaction whose MULTI is refused', () => {
   const { send, received } = scripted(() => '-NOPERM multi\r\n');
   expect([send('/multi-exec', [['SET', 'a', 1]]).status, received]).toEqual([400, [['MULTI']]]);
