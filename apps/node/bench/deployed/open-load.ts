@@ -41,6 +41,9 @@ export async function sendLoad(load: OpenLoad, count: number): Promise<number[]>
         waiting.shift();
       }
     });
+    socket.on('close', () => {
+      failure ||= 'the server has closed a connection';
+    });
     return waiting;
   });
   try {
@@ -53,7 +56,11 @@ export async function sendLoad(load: OpenLoad, count: number): Promise<number[]>
         sockets[sent % CONNECTIONS].write(encoded(commands));
       }
     }
-    await until('all requests are answered', () => latencies.length === count);
+    await until('all requests are answered', () => {
+      // Valkey 9.1 leaves a command that it had parsed in part behind a WAIT, until more input arrives. An empty line has no reply.
+      for (const [i, { length }] of queues.entries()) if (length > 0) sockets[i].write('\r\n');
+      return latencies.length === count || failure !== '';
+    });
   } finally {
     for (const socket of sockets) socket.destroy();
   }

@@ -36,6 +36,9 @@ export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
         try {
           await shard.start(certificates);
           return await sample(shard, preset === 'store', quick ? QUICK_SECOND_MS : 1000);
+        } catch (cause) {
+          const logs = shard.nodes.map((node) => node.log()).join('\n');
+          throw new Error(`${kind.name}: ${cause}\n${logs}`, { cause });
         } finally {
           await Promise.all([shard.dispose(), certificates.remove()]);
         }
