@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { packWorkspace, tarballName } from '../check/pack.ts';
+import { buildVersion } from '../check/versions.ts';
 import { capture, Failure, root } from '../lib/run.mjs';
 import { packageDirectories } from '../lib/workspace.mjs';
 import { temporaryDirectory } from '../testing/ports.ts';
@@ -67,9 +68,12 @@ async function writeTarballs(
     const files = new Map<string, string>();
     for (const { name, version } of packages.values()) {
       const original = readFileSync(join(packed.path, tarballName(name, version)));
-      const tarball = withManifest(original, withOursAsPeers);
+      const built = buildVersion(version, root);
+      const tarball = withManifest(original, (old: Manifest) =>
+        withOursAsPeers({ ...old, version: built }),
+      );
       const hash = createHash('sha256').update(tarball).digest('hex').slice(0, 8);
-      const file = tarballName(name, `${version}-${hash}`);
+      const file = tarballName(name, `${built}-${hash}`);
       writeFileSync(join(vendor, file), tarball);
       files.set(name, file);
     }
@@ -82,7 +86,7 @@ async function writeTarballs(
 /** pnpm, Yarn and Bun ask the registry for a dependency even if the project has it. They take an optional peer from the project. */
 function withOursAsPeers(manifest: Manifest): Manifest {
   const all = Object.entries(manifest.dependencies ?? {});
-  const ours = all.filter(([name]) => isOurs(name));
+  const ours = all.filter(([name]) => isOurs(name)).map(([name]) => [name, manifest.version]);
   const optional = ours.map(([name]) => [name, { optional: true }]);
   return {
     ...manifest,

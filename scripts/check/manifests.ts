@@ -4,6 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding } from './finding.ts';
+import { buildVersion } from './versions.ts';
 import type { Package } from './workspace.ts';
 
 const REPOSITORY = 'https://github.com/slotmesh/slotmesh';
@@ -100,11 +101,12 @@ function completeTexts(packages: readonly Package[], root: string): Map<string, 
   const read = (directory: string): Manifest =>
     JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
   const texts = new Map<string, string>();
-  for (const { directory, name } of packages) {
+  for (const { directory, name, version } of packages) {
     const manifest = completeManifest(directory, read(directory));
     texts.set(`${directory}/package.json`, formatManifest(manifest));
     if (name !== 'slotmesh') continue;
-    texts.set('package.json', formatManifest(completeRootManifest(read('.'), manifest)));
+    const built = { ...manifest, version: buildVersion(version, root) };
+    texts.set('package.json', formatManifest(completeRootManifest(read('.'), built)));
   }
   return texts;
 }

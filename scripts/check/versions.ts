@@ -3,7 +3,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pendingChangesets } from './changesets.ts';
+import { pendingBump } from './changesets.ts';
 import type { Finding } from './finding.ts';
 import type { Package } from './workspace.ts';
 
@@ -25,10 +25,13 @@ export function fixVersions(packages: readonly Package[], root: string): void {
   for (const [file, text] of staleFiles(packages, root)) writeFileSync(join(root, file), text);
 }
 
-/** What programs print. With pending changesets it sorts after the `released` version, and before every possible next one. */
+/** The version of programs and tarballs: with pending changesets, a prerelease of the release that they would make. */
 export function buildVersion(released: string, root: string): string {
-  if (pendingChangesets(root).length === 0) return released;
-  return released.replace(/\d+$/, (patch) => `${Number(patch) + 1}-dev`);
+  const bump = pendingBump(root);
+  if (bump === null) return released;
+  const [major, minor, patch] = released.split('.').map(Number);
+  if (bump === 'major') return `${major + 1}.0.0-dev`;
+  return bump === 'minor' ? `${major}.${minor + 1}.0-dev` : `${major}.${minor}.${patch + 1}-dev`;
 }
 
 /** Each with the text that it should have. */

@@ -312,4 +312,10 @@ it('gives a build a later version than the release while a changeset is pending'
   expect(buildVersion('1.2.9', root)).toBe('1.2.9');
   writeFileSync(join(root, '.changeset/feature.md'), '');
   expect(buildVersion('1.2.9', root)).toBe('1.2.10-dev');
+  const versions = ['patch', 'minor', 'major'].map((bump) => {
+    const text = `---\n'@slotmesh/a': ${bump}\n---\n\nNote: major news.\n`;
+    writeFileSync(join(root, `.changeset/${bump}.md`), text);
+    return buildVersion('1.2.9', root);
+  });
+  expect(versions).toEqual(['1.2.10-dev', '1.3.0-dev', '2.0.0-dev']);
 });

@@ -301,16 +301,17 @@ describe('the formats that began with f5cd44a6', () => {
   });
 });
 
+const PATIENTLY = { timeout: 90_000 };
+
+/** The client of the node that serves the key. */
+function servingOf(clients: Redis[], key: string): Promise<Redis> {
+  for (const one of clients) one.on('error', () => undefined).options.retryStrategy = () => 100;
+  const find = () => Promise.any(clients.map((one) => one.get(key).then(() => one)));
+  return vi.waitFor(find, PATIENTLY);
+}
+
 describe('the formats that began with 0.5.0', () => {
   const RELEASE = '0.5.0';
-  const PATIENTLY = { timeout: 90_000 };
-
-  /** The client of the node that serves the key. */
-  function servingOf(clients: Redis[], key: string): Promise<Redis> {
-    for (const one of clients) one.on('error', () => undefined).options.retryStrategy = () => 100;
-    const find = () => Promise.any(clients.map((one) => one.get(key).then(() => one)));
-    return vi.waitFor(find, PATIENTLY);
-  }
 
   it('opens a single shard, with the id and the shape of its cluster', async () => {
     const nodes = await copyNodes(RELEASE, 'single-shard', 21100);
@@ -363,5 +364,51 @@ describe('the formats that began with 0.5.0', () => {
     for (const part of ['base', 'log']) {
       expect(Number(await db.call('LIMIT.TOKENS', `bucket:${part}`))).toBe(206);
     }
+  });
+});
+
+// Its commands.txt opens the lost writes and the series of backups.
+describe('the formats that began with 0.6.0', () => {
+  const RELEASE = '0.6.0';
+
+  /** Three nodes after kill -9. */
+  async function startPreset(preset: string, firstPort: number) {
+    const nodes = await copyNodes(RELEASE, preset, firstPort);
+    const list = nodes.map(({ port }) => `127.0.0.1:${port}`).join();
+    const directives = `slotmesh-preset ${preset}\nslotmesh-memory-limit 512mb\nslotmesh-join ${list}`;
+    const started = nodes.map(({ directory, port }) => startNode(directory, port, directives));
+    return servingOf(await Promise.all(started), 'a');
+  }
+
+  it('opens a store that has had two failovers', async () => {
+    const primary = await startPreset('store', 24040);
+    expect(await primary.lrange('terms', 0, -1)).toEqual(['1', '2', '3']);
+    expect(await primary.info('slotmesh')).toContain(
+      'cluster_id:e866577ff24e38d55e949d1aa6e74f60eeed1736',
+    );
+  });
+
+  it('opens a cache, which serves again without its keys', async () => {
+    const primary = await startPreset('cache', 24050);
+    expect(await primary.dbsize()).toBe(0);
+    expect(await primary.info('slotmesh')).toContain(
+      'cluster_id:1ce0f4e0f674959814047cbc43195dffb043661c',
+    );
+  });
+
+  it('keeps the line of histories of an append-only file', async () => {
+    const [, { directory, port }] = await copyNodes(RELEASE, 'store', 24040);
+    const directives = 'slotmesh-preset store\nslotmesh-memory-limit 512mb\nrdbcompression no';
+    await (await startNode(directory, port, directives)).save();
+    expect(readFileSync(join(directory, 'dump.rdb'), 'latin1')).toMatch(
+      /cc8055e872824e1ad72050000000402831d273b8-1189.*ab27e606c9c3ee1ad72050000000147c4ae51373-726/,
+    );
+  });
+
+  it('opens the folder of db.backup()', async () => {
+    const directory = testFolder();
+    cpSync(fileOf(RELEASE, 'opened-backup'), directory, { recursive: true });
+    const db = forTest(await open(directory, { port: false }));
+    expect(await db.call('GET', 'text')).toBe('hello');
   });
 });

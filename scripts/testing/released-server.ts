@@ -10,7 +10,7 @@ const OUR_ENTRY = /^@slotmesh\/([a-z0-9-]+)(\/[a-z]+)?$/;
 const ARCHIVE_BYTES_MAX = 256 << 20;
 
 /** The commit of the newest release. */
-export const LAST_RELEASE = '740c0d1c';
+export const LAST_RELEASE = 'eb3707d2';
 
 /** False in a shallow clone, and outside of one. */
 export function hasRelease(commit: string): boolean {

@@ -63,6 +63,7 @@ afterAll(() => directory.remove());
 async function pack(): Promise<string> {
   const tarball = await run(repository, 'npm', 'pack', '--silent');
   expect(readdirSync(repository).filter((name) => name.endsWith('.tgz'))).toEqual([tarball.trim()]);
+  expect(tarball.trim()).toBe(`slotmesh-${VERSION}.tgz`);
   return join(repository, tarball.trim());
 }
 
@@ -86,6 +87,8 @@ describe.each([
     const sizeKb = Number.parseInt(await run(project, 'du', '-sk', 'node_modules'), 10);
     expect(sizeKb).toBeLessThanOrEqual(SIZE_KB_MAX);
     expect(await run(project, bin, '--version')).toBe(`slotmesh ${VERSION}\n`);
+    const ofManifest = 'require("slotmesh/package.json").version';
+    expect(await run(project, process.execPath, '-p', ofManifest)).toBe(`${VERSION}\n`);
   });
 
   it.for([['bun'], ['deno', 'run', '--allow-all']])('runs in %s', async (command, { skip }) => {
