@@ -4,6 +4,7 @@
 import { resolve } from 'node:path';
 import { defineConfig } from 'rolldown';
 import { asciiOnly } from '../../scripts/bundle/ascii-only.mjs';
+import { inlineImports } from '../../scripts/bundle/inline-imports.mjs';
 import { licences } from '../../scripts/bundle/licences.mjs';
 import { oneEntryOnly } from '../../scripts/bundle/one-entry-only.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
@@ -42,7 +43,7 @@ function library(format, dir, testing) {
   return {
     ...common,
     input: { index: 'dist/index.js', [testing]: 'dist/testing/index.js' },
-    plugins: [...common.plugins, asciiOnly(), oneEntryOnly(CLUSTER_MODE)],
+    plugins: [...common.plugins, asciiOnly(), inlineImports(), oneEntryOnly(CLUSTER_MODE)],
     // It starts its workers by a path in its own package.
     external: ['@slotmesh/proxy'],
     transform: { inject },

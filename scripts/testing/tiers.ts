@@ -72,6 +72,7 @@ const LONG = [
   'packages/io/test/lock-proofs.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/slotmesh/test/presets/settings.test.ts',
+  'scripts/test/one-file.test.ts',
   'apps/slotmesh/test/deploy/{alerts,chart}.test.ts',
   'apps/proxy/test/{all-nodes,program,real-nodes,workers}.test.ts',
   'apps/proxy/test/applications/*.test.ts',

@@ -1,8 +1,8 @@
-// `slotmesh-rest-port`: Upstash's HTTP protocol on the addresses of `bind`. Its code is loaded only if the port is set.
+// `slotmesh-rest-port`: Upstash's HTTP protocol on the addresses of `bind`.
 
 import { listenForSockets } from '@slotmesh/io';
 import type { RestBackend } from '@slotmesh/rest';
-import type { RestServer } from '@slotmesh/rest/internal';
+import { connectDirectly, RestServer } from '@slotmesh/rest/internal';
 import { type Config, type Log, type Server, StartError } from '@slotmesh/server';
 import type { NodeCertificates } from './certificates.ts';
 import { Listeners } from './listeners.ts';
@@ -31,10 +31,9 @@ export async function prepareRestPort(
   const problem = problemOf(config);
   if (problem !== null) throw new StartError(problem);
   if (port === 0) return null;
-  const loaded = await import('@slotmesh/rest/internal');
   let rest: RestServer;
   try {
-    rest = new loaded.RestServer({
+    rest = new RestServer({
       token: tokenOf(config),
       readOnlyToken:
         config.text('slotmesh-rest-readonly-token') ||
@@ -50,7 +49,7 @@ export async function prepareRestPort(
     listenForSockets(place, (socket) => {
       const backend: RestBackend = {
         connect: (replies) =>
-          loaded.connectDirectly(
+          connectDirectly(
             socket,
             replies,
             clients.acceptWithToken,

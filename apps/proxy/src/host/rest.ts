@@ -1,9 +1,10 @@
-// Upstash's HTTP protocol in a worker. Its code is loaded only if the port is set.
+// Upstash's HTTP protocol in a worker.
 
 import type { Socket } from 'node:net';
 import type { Logger, TlsServer } from '@slotmesh/io';
 import type { ProxyCore } from '@slotmesh/proxy-core';
 import type { RestBackend, RestOptions } from '@slotmesh/rest';
+import { connectDirectly, RestGateway, RestServer } from '@slotmesh/rest/internal';
 import { type ProxySettings, SettingsError } from '../settings/settings.ts';
 
 export interface RestClients {
@@ -17,7 +18,6 @@ export interface RestClients {
 /** Rejects with a SettingsError if a token or an origin is wrong. */
 export async function checkRest(settings: ProxySettings): Promise<void> {
   if (settings.restPort === undefined) return;
-  const { RestGateway } = await import('@slotmesh/rest/internal');
   try {
     new RestGateway(optionsOf(settings));
   } catch (error) {
@@ -30,7 +30,6 @@ export async function startRest(
   settings: () => ProxySettings,
   log: Logger,
 ): Promise<RestClients> {
-  const { RestServer, connectDirectly } = await import('@slotmesh/rest/internal');
   const onRepeat = (count: number): void =>
     log.warning(
       `A node has failed: ${count} commands of an HTTP request are repeated, and may run twice`,

@@ -1,7 +1,8 @@
 // `db.rest`: the requests of `@upstash/redis` pass the same gateway as over HTTP, without a socket.
 
 import type { Duplex } from 'node:stream';
-import type { RestGateway, RestSession } from '@slotmesh/rest';
+import type { RestSession } from '@slotmesh/rest';
+import { connectByStream, RestGateway } from '@slotmesh/rest/internal';
 import { CommandError } from '../in-process/command-error.ts';
 import type { Database, RestCall } from './api.ts';
 import { DatabaseError } from './errors.ts';
@@ -63,7 +64,6 @@ export class Requester {
 
   async #connect(): Promise<RestSession> {
     this.#disconnect();
-    const { RestGateway, connectByStream } = await import('@slotmesh/rest/internal');
     const stream = await this.#store.stream('trusted');
     this.#gateway ??= new RestGateway({ token: TOKEN });
     const session = this.#gateway.openSession({

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { RestBackend } from '@slotmesh/rest';
+import { connectByStream, RestServer } from '@slotmesh/rest/internal';
 import type { TestRest } from './api.ts';
 import type { Security } from './secure-listener.ts';
 
@@ -30,7 +31,6 @@ export async function openRestPort({
   connect,
   isDown,
 }: RestTarget): Promise<RestPort> {
-  const { RestServer, connectByStream } = await import('@slotmesh/rest/internal');
   const tokens = { token: randomUUID(), readOnlyToken: randomUUID() };
   const onRepeat = (count: number): void =>
     log(`${count} commands of an HTTP request are repeated`);
