@@ -9,6 +9,8 @@ import { crc32, shortCrc32 } from './crc32.ts';
 export const SEAL_PREFIX = '#SEAL:';
 /** A comment with the id and the line of a history. It is too long for a seal, and the next seal covers it. */
 export const HISTORY_PREFIX = '#HISTORY:';
+/** See last-changes.ts. */
+export const STREAM_PREFIX = '#STREAM:';
 /** With its line end. */
 export const SEAL_BYTES_MAX = 320;
 /** ` l=`, eight digits, CR and LF. */

@@ -4,7 +4,14 @@ import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/int
 import { type Arguments, isFinalBuffer, writeBytes, writeLatin1 } from '@slotmesh/resp';
 import { Blocks } from './blocks.ts';
 import { crc32 } from './crc32.ts';
-import { type AofHistory, HISTORY_PREFIX, SEAL_BYTES_MAX, type Seal, writeSeal } from './seal.ts';
+import {
+  type AofHistory,
+  HISTORY_PREFIX,
+  SEAL_BYTES_MAX,
+  type Seal,
+  STREAM_PREFIX,
+  writeSeal,
+} from './seal.ts';
 import { isOpenAfter } from './transactions.ts';
 
 const LF = 0x0a;
@@ -65,6 +72,8 @@ export class AofWriter {
   /** The history whose line the file has. */
   #described: AofHistory | null = null;
   #isInTransaction = false;
+  /** The offset that a reader assumes after the last command; -1 if it knows none. */
+  #streamOffset = -1;
   /** The unsealed bytes, and the count of all commands, before the open transaction. */
   #wholeBytes = 0;
   #wholeCount = 0;
@@ -120,6 +129,16 @@ export class AofWriter {
     }
     blocks.at = at;
     this.addedCount++;
+  }
+
+  /** Adds a command that ends at `offset` of the replication stream; -1 if that is not known. See last-changes.ts. @internal */
+  commandAt(database: number, command: Arguments, offset: number): void {
+    const before = this.#blocks.length;
+    this.command(database, command);
+    if (this.#streamOffset >= 0) this.#streamOffset += this.#blocks.length - before;
+    if (this.#isInTransaction || offset === this.#streamOffset) return;
+    this.#streamOffset = offset;
+    this.#text(`${STREAM_PREFIX}${offset}\r\n`);
   }
 
   /** Keeps views of the long arguments, if their buffer is not used again. A copy of 100 MB would stall the server for as long as the command has. */
@@ -194,6 +213,7 @@ export class AofWriter {
   sealInSteps(facts: SealFacts): Uint8Array[] {
     const blocks = this.#blocks;
     const isOpen = this.#isInTransaction;
+    this.#streamOffset = -1;
     if (!isOpen && facts.mark !== 'open' && facts.history?.line) this.#describe(facts.history);
     if (!isOpen) blocks.reserve(SEAL_BYTES_MAX);
     const isPlain = !isOpen && facts.mark !== 'open' && this.#takenBytes === 0;

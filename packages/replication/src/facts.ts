@@ -138,7 +138,7 @@ function linkFacts(context: Context, link: PrimaryLink, nowMs: Millis): LinkFact
     syncReadBytes: transfer?.receivedBytes ?? 0,
     syncLastIoS: transfer === null ? -1 : idleS,
     downSinceS: downSinceMs === null ? -1 : wholeSeconds(nowMs - downSinceMs),
-    readOffset: history.offset + (isUp ? link.unapplied.length : 0),
+    readOffset: history.offset + (isUp ? link.inflow.unapplied.length : 0),
     appliedOffset: history.offset,
     isSynced,
     lastInteractionMs: lastIoMs,

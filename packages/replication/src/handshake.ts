@@ -2,6 +2,7 @@
 
 import type { ReplicationOptions } from './contract.ts';
 import { type CopyPosition, formatPosition, parsePosition, positionAt } from './copies/position.ts';
+import { formatResumption, parseResumption, type Resumption } from './resumption.ts';
 import { parseInteger } from './text.ts';
 
 /** Valkey writes snapshots that this version of Valkey can read. Other primaries do not know the option. */
@@ -9,10 +10,21 @@ const VALKEY_VERSION = '9.0.0';
 /** The position travels as a capability, because every server ignores those that it does not know. */
 const POSITION = 'position:';
 
+const RESUME = 'resume:';
+
+export interface ContinueReply {
+  readonly kind: 'continue';
+  readonly id: string | null;
+  /** The primary's. */
+  readonly position: CopyPosition | null;
+  /** Null: the stream continues at the offset of PSYNC. */
+  readonly resumption: Resumption | null;
+}
+
 /** `unknown`: the primary does not know PSYNC. */
 export type PsyncReply =
   | { readonly kind: 'full'; readonly position: CopyPosition }
-  | { readonly kind: 'continue'; readonly id: string | null; readonly line: string | null }
+  | ContinueReply
   | { readonly kind: 'retryLater' | 'badProtocol' | 'unknown' };
 
 /** Whether a reply to PING lets the handshake continue. A server with a password answers with one of these errors. */
@@ -29,6 +41,7 @@ export function isTemporary(line: string): boolean {
 export function introduction(
   options: ReplicationOptions,
   position: CopyPosition | null,
+  capabilities: readonly string[],
 ): string[][] {
   const { user, password, announcePort, announceHost, announceNodeId } = options;
   const commands: string[][] = [];
@@ -37,7 +50,16 @@ export function introduction(
   if (announceHost !== null) commands.push(['REPLCONF', 'ip-address', announceHost]);
   const extensions = (options.extensions ?? []).flatMap((name) => ['capa', `extension:${name}`]);
   const offer = position === null ? [] : ['capa', POSITION + formatPosition(position)];
-  commands.push(['REPLCONF', 'capa', 'eof', 'capa', 'psync2', ...extensions, ...offer]);
+  commands.push([
+    'REPLCONF',
+    'capa',
+    'eof',
+    'capa',
+    'psync2',
+    ...extensions,
+    ...offer,
+    ...capabilities,
+  ]);
   commands.push(['REPLCONF', 'version', VALKEY_VERSION]);
   if (announceNodeId !== null) commands.push(['REPLCONF', 'set-cluster-node-id', announceNodeId]);
   return commands;
@@ -55,14 +77,19 @@ export function announcedPosition(value: string): CopyPosition | null {
 
 /** What a primary adds to its reply to PSYNC. */
 export function positionSuffix(
-  replica: { readonly knowsPositions: boolean },
+  replica: { readonly position: CopyPosition | null },
   position: CopyPosition,
+  resumption: Resumption | null = null,
 ): string {
-  return replica.knowsPositions ? ` ${POSITION}${formatPosition(position)}` : '';
+  const resume = resumption === null ? '' : ` ${RESUME}${formatResumption(resumption)}`;
+  return replica.position !== null ? ` ${POSITION}${formatPosition(position)}${resume}` : '';
 }
 
 export function parsePsyncReply(reply: string): PsyncReply {
-  const [line, suffix] = reply.split(` ${POSITION}`);
+  const [head, resume] = reply.split(` ${RESUME}`);
+  const resumption = resume === undefined ? null : parseResumption(resume);
+  if (resume !== undefined && resumption === null) return { kind: 'badProtocol' };
+  const [line, suffix] = head.split(` ${POSITION}`);
   const position = parsePosition(suffix);
   if (line.startsWith('+FULLRESYNC')) {
     const [, id, digits] = /^\+FULLRESYNC ([0-9a-fA-F]{40}) (\d+)$/.exec(line) ?? [];
@@ -75,7 +102,8 @@ export function parsePsyncReply(reply: string): PsyncReply {
     return {
       kind: 'continue',
       id: /^[0-9a-f]{40}$/.test(id) ? id : null,
-      line: position?.line ?? null,
+      position,
+      resumption,
     };
   }
   return { kind: isTemporary(line) ? 'retryLater' : 'unknown' };

@@ -53,6 +53,15 @@ function writeHeader(to: Uint8Array, at: number, type: number, value: number): n
   return writeNumber(to, at + 1, value);
 }
 
+/** The last changes in the files that a node has started from. */
+export interface LoadedChanges {
+  /** Every change after this offset is known. */
+  readonly fromOffset: number;
+  readonly lastChange: number;
+  /** The changes after `offset` as one transaction, which ends in database `db`. Empty if there are none. */
+  transactionAfter(offset: number, db: number): readonly Uint8Array[];
+}
+
 /** The history of this node's data set. */
 export class History {
   id: string;
@@ -67,6 +76,13 @@ export class History {
   /** See {@link CopyPosition}. */
   lastWrite: number = NONE;
   line = '';
+  /** The data are the same at every offset from this one on. Unlike `lastWrite`, it counts expiry and the notes about moving slots. */
+  lastChange = 0;
+  /** From here on, every change of the data is known to have been in the stream. */
+  origin: { readonly id: string; readonly offset: number };
+  /** Extends the backlog into the time before the start. The changes end at `offset`, where `db` is selected. */
+  loaded: { readonly changes: LoadedChanges; readonly offset: number; readonly db: number } | null =
+    null;
   readonly #newId: () => string;
   #offset = 0;
   readonly #logBuffers: ReplicationOptions['logBuffers'];
@@ -79,6 +95,7 @@ export class History {
     this.#logBuffers = logBuffers;
     this.#newId = () => stampId(randomId(random));
     this.id = this.#newId();
+    this.origin = this.position;
   }
 
   /** How many bytes the history has (master_repl_offset). */
@@ -120,6 +137,33 @@ export class History {
   #dropLog(): void {
     this.log?.close();
     this.log = null;
+    this.loaded = null;
+  }
+
+  /** The data are those of another offset. The log is dropped, because it does not lead there. */
+  moveTo(offset: number, db: number): void {
+    this.#dropLog();
+    this.#offset = offset;
+    this.db = db;
+    this.secondOffset = Math.min(this.secondOffset, offset + 1);
+  }
+
+  /** To be called after the start, with the position in the files. */
+  noteLoaded(changes: LoadedChanges, id: string, db: number): void {
+    this.loaded = { changes, offset: this.offset, db };
+    this.lastChange = changes.lastChange;
+    this.origin = { id, offset: changes.fromOffset };
+  }
+
+  /** Frees the loaded changes when the backlog no longer continues them. */
+  trimLoaded(): void {
+    if (this.loaded !== null && (this.log?.first ?? 0) > this.loaded.offset + 1) this.loaded = null;
+  }
+
+  /** The data may differ from those of an earlier history at this offset. */
+  #breakOrigin(): void {
+    this.origin = this.position;
+    this.lastChange = this.offset + 1;
   }
 
   /** Takes a new id for the same data, and clears the second id. */
@@ -138,6 +182,7 @@ export class History {
     this.#fork(this.#newId());
     this.secondId = NO_ID;
     this.secondOffset = -1;
+    this.#breakOrigin();
   }
 
   /** A promotion: the shared history stays reachable by the old id, and new writes get a new one. */
@@ -177,6 +222,8 @@ export class History {
     if (id !== '') this.id = id;
     this.lastWrite = lastWrite;
     this.line = line;
+    this.lastChange = offset;
+    this.origin = this.position;
     this.db = db;
   }
 
@@ -187,6 +234,8 @@ export class History {
     this.secondOffset = saved.offset + 1;
     this.lastWrite = saved.lastWrite;
     this.line = lineAfter(saved, db);
+    // A primary leaves out the expired keys of an RDB file.
+    this.#breakOrigin();
   }
 
   /** Null if a replica that requests `id` from offset `from` shares our history up to there, and the backlog has the rest. */

@@ -15,12 +15,14 @@ import type { FileProgress, LinkDrop, PrimaryAddress } from './contract.ts';
 import { givenUpFor } from './copies/given-up.ts';
 import { type CopyPosition, positionAt } from './copies/position.ts';
 import { FullSync } from './full-sync.ts';
+import type { ContinueReply } from './handshake.ts';
 import { introduction, isAlive, isTemporary, optionOf, parsePsyncReply } from './handshake.ts';
+import { Inflow } from './inflow.ts';
 import { KEEP_ALIVE_MS, LOADING_BYTES_MAX, UNAPPLIED_BYTES_MAX } from './limits.ts';
 import { LineReader } from './line-reader.ts';
 import type { ReplicaTable } from './replica-table.ts';
+import { lastChangeCapability } from './resumption.ts';
 import { Stalls } from './stalls.ts';
-import { UnappliedBytes } from './unapplied.ts';
 
 const NEWLINE = latin1Bytes('\n');
 const UNSAVED = 'the writes that the primary lacks cannot be saved';
@@ -54,7 +56,7 @@ export class PrimaryLink {
   /** Whether the data set has a part of a transaction of the stream. */
   isTorn = false;
   readonly stalls: Stalls = new Stalls();
-  readonly unapplied: UnappliedBytes = new UnappliedBytes();
+  readonly inflow: Inflow;
   readonly #context: Context;
   readonly #table: ReplicaTable;
   readonly #lines = new LineReader();
@@ -79,6 +81,7 @@ export class PrimaryLink {
   constructor(context: Context, table: ReplicaTable) {
     this.#context = context;
     this.#table = table;
+    this.inflow = new Inflow(context, table);
     this.#acks = new Acknowledgements(context, (bytes) => this.#send(bytes));
   }
 
@@ -194,7 +197,8 @@ export class PrimaryLink {
       return;
     }
     const { options, membership, saver, history } = this.#context;
-    const commands = introduction(options, saver && history.position);
+    const more = saver && membership ? ['capa', lastChangeCapability(history)] : [];
+    const commands = introduction(options, saver && history.position, more);
     if (membership !== null) commands.push(['REPLCONF', 'durable', membership.demand]);
     this.#asked = commands.map(optionOf);
     this.state = 'handshake';
@@ -239,7 +243,7 @@ export class PrimaryLink {
     this.#promotionsAsked = null;
     const reply = parsePsyncReply(line);
     if (reply.kind === 'full') this.#beginFullSync(reply.position);
-    else if (reply.kind === 'continue') this.#continue(line, reply.id, reply.line);
+    else if (reply.kind === 'continue') this.#continue(line, reply);
     else if (reply.kind !== 'unknown') this.#fail(reply.kind, line);
     else {
       this.#context.notice({ kind: 'primaryRefusedOption', option: 'PSYNC', reply: line });
@@ -256,20 +260,13 @@ export class PrimaryLink {
     } else this.#fail('refused', line);
   }
 
-  #continue(line: string, id: string | null, histories: string | null): void {
+  #continue(line: string, reply: ContinueReply): void {
     // `+CONTINUE` is valid only if we asked to continue.
-    if (!this.#asksToContinue) {
+    if (!this.#asksToContinue || !this.inflow.accept(reply)) {
       this.#fail('badProtocol', line);
       return;
     }
-    const { history, options } = this.#context;
-    if (id !== null && id !== history.id) {
-      history.rename(id);
-      // Our own replicas must learn the new id.
-      this.#table.dropAll();
-    }
-    if (histories) history.line = histories;
-    if (history.log === null) history.openLog(options.backlogBytes, false);
+    const { history } = this.#context;
     this.#context.notice({
       kind: 'partialSyncAccepted',
       id: history.id,
@@ -297,6 +294,7 @@ export class PrimaryLink {
     this.lastIoMs = this.#context.nowMs;
     const outcome = this.#context.saver?.(sync.unsaved);
     if (outcome === 'failed') this.#stall('loadFailed', UNSAVED, false);
+    if (outcome === 'saving' && this.#context.membership !== null) this.#keepAlive();
     if (outcome !== 'saved') return;
     const [link, early] = [this.#link, this.#early];
     sync.unsaved = null;
@@ -328,8 +326,9 @@ export class PrimaryLink {
   #giveUpHistory(): void {
     this.canContinue = false;
     this.isSynced = false;
-    this.unapplied.clear();
+    this.inflow.unapplied.clear();
     this.#table.dropAll();
+    this.inflow.bridged = null;
     this.#forgotten ??= this.#context.history.position;
     this.#context.history.forget();
   }
@@ -420,14 +419,14 @@ export class PrimaryLink {
     this.isSynced = true;
     this.downSinceMs = null;
     this.#acks.streamBegins();
-    this.unapplied.clear();
+    this.inflow.unapplied.clear();
     this.#context.push({ kind: 'streamBegin', db: Math.max(history.db, 0) });
   }
 
   #stream(bytes: Uint8Array): void {
-    this.unapplied.push(bytes);
+    this.inflow.unapplied.push(bytes);
     this.#context.push({ kind: 'apply', bytes });
-    if (this.unapplied.length > UNAPPLIED_BYTES_MAX) {
+    if (this.inflow.unapplied.length > UNAPPLIED_BYTES_MAX) {
       this.#stall('overrun', 'a command or transaction is too long', true);
     }
   }
@@ -436,13 +435,8 @@ export class PrimaryLink {
    * The next `count` bytes have been applied, and the stream is in database `db` after them. They may be of a stream
    * that has ended meanwhile: they were executed, so they count.
    */
-  applied(count: number, db: number, quietBytes: number): void {
-    const { history, isPrimary } = this.#context;
-    const { log } = history;
-    assert(log !== null, 'bytes applied without a history');
-    this.unapplied.moveTo(log, count);
-    if (quietBytes < count) history.lastWrite = log.end - quietBytes;
-    if (!isPrimary) history.db = db;
+  applied(count: number, db: number, quietBytes: number, idleBytes: number): void {
+    this.inflow.applied(count, db, quietBytes, idleBytes);
     if (count > 0 && this.state === 'connected') this.stalls.pass(this.#context.nowMs);
   }
 

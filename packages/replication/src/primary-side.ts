@@ -10,10 +10,11 @@ import { ExtensionWrites } from './extension-writes.ts';
 import { positionSuffix } from './handshake.ts';
 import { PING } from './history.ts';
 import { KEEP_ALIVE_MS } from './limits.ts';
-import { flushStreams } from './outflow.ts';
+import { flushStreams, sendBytes } from './outflow.ts';
 import { replconf } from './replconf.ts';
 import type { Replica } from './replica.ts';
 import { ReplicaTable } from './replica-table.ts';
+import { findResumption } from './resumption.ts';
 import { Snapshots } from './snapshot.ts';
 import { NOT_SYNCED } from './synced-offset.ts';
 import { argumentText, errorReply, parseInteger } from './text.ts';
@@ -134,11 +135,15 @@ export class PrimarySide {
     return null;
   }
 
-  #tryPartial(replica: Replica, id: string, offset: number): boolean {
-    const { history, nowMs } = this.#context;
+  #tryPartial(replica: Replica, id: string, asked: number): boolean {
+    const { history, nowMs, isPrimary } = this.#context;
     const { client } = replica;
+    const refusal = history.refusal(id, asked);
+    const mayResume = isPrimary && refusal !== null && refusal !== 'notAsked';
+    const resumption = mayResume ? findResumption(history, replica) : null;
+    const offset = resumption === null ? asked : resumption.offset + 1;
     const why =
-      history.refusal(id, offset) ??
+      (resumption === null ? refusal : null) ??
       this.#tooMuch(offset) ??
       (this.extensionWrites.canFollow(replica, offset - 1) ? null : 'lacksExtension');
     if (why !== null) {
@@ -156,10 +161,11 @@ export class PrimarySide {
     this.#context.reply(
       client,
       replica.canPsync2
-        ? `+CONTINUE ${history.id}${positionSuffix(replica, history.position)}\r\n`
+        ? `+CONTINUE ${history.id}${positionSuffix(replica, history.position, resumption)}\r\n`
         : '+CONTINUE\r\n',
     );
-    const bytes = history.offset - replica.sentOffset;
+    for (const piece of resumption?.bridge ?? []) sendBytes(this.#context, replica, piece);
+    const bytes = history.offset - replica.sentOffset + (resumption?.bridgeBytes ?? 0);
     this.#context.notice({ kind: 'partialSyncGranted', client, offset, bytes });
     return true;
   }
@@ -185,7 +191,9 @@ export class PrimarySide {
 
   active(client: number): void {
     const replica = this.table.get(client);
-    if (replica !== undefined) replica.ackMs = this.#context.nowMs;
+    if (replica === undefined) return;
+    replica.ackMs = this.#context.nowMs;
+    if (!replica.isStreaming) replica.advancedMs = replica.ackMs;
   }
 
   sent(client: number, bytes: number): void {
@@ -194,6 +202,7 @@ export class PrimarySide {
     replica.inFlightBytes -= bytes;
     assert(replica.inFlightBytes >= 0, `client ${client}: more bytes left than were sent`);
     replica.progressMs = this.#context.nowMs;
+    if (!replica.isStreaming) replica.advancedMs = replica.progressMs;
     this.snapshots.resume();
   }
 
@@ -224,6 +233,7 @@ export class PrimarySide {
       }
     }
     this.#freeBacklog();
+    this.#context.history.trimLoaded();
     this.snapshots.startPending(false);
   }
 

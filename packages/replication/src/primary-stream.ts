@@ -4,7 +4,7 @@
 
 import { CommandDecoder, type CommandLimits, DEFAULT_COMMAND_LIMITS } from '@slotmesh/resp';
 import { isWord } from '@slotmesh/resp/internal';
-import { isWrite } from './copies/writes.ts';
+import { isNoteOfSlots, isWrite } from './copies/writes.ts';
 
 /** The stream of one link, from its `streamBegin` to its `streamEnd`. */
 export class PrimaryStream {
@@ -19,6 +19,7 @@ export class PrimaryStream {
   #closesTransaction = false;
   /** The end of the last write that was read. */
   #writeEnd = 0;
+  #noteEnd = 0;
 
   constructor(limits: CommandLimits = DEFAULT_COMMAND_LIMITS) {
     this.args = new CommandDecoder(limits);
@@ -43,6 +44,7 @@ export class PrimaryStream {
     this.#commandAt = before;
     if (!this.args.next()) return false;
     if (isWrite(this.args)) this.#writeEnd = this.#read;
+    else if (isNoteOfSlots(this.args)) this.#noteEnd = this.#read;
     if (this.#transactionAt < 0) {
       if (isWord(this.args, 0, 'MULTI')) this.#transactionAt = before;
     } else {
@@ -54,6 +56,16 @@ export class PrimaryStream {
   /** How many of the bytes that were taken follow the last write. @internal */
   get quietBytes(): number {
     return Math.max(this.#taken - this.#writeEnd, 0);
+  }
+
+  /** How many of the bytes that were taken follow the last write and the last note about slots. @internal */
+  get idleBytes(): number {
+    return Math.max(this.#taken - Math.max(this.#writeEnd, this.#noteEnd), 0);
+  }
+
+  /** The bytes up to the end of the current command that were not taken yet. @internal */
+  get pendingBytes(): number {
+    return this.#read - this.#taken;
   }
 
   get #read(): number {

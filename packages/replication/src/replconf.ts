@@ -5,6 +5,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { announcedPosition } from './handshake.ts';
 import { ANNOUNCED_HOST_BYTES_MAX } from './limits.ts';
 import type { Replica } from './replica.ts';
+import { announcedLastChange } from './resumption.ts';
 import { argumentText, errorReply, parseInteger } from './text.ts';
 
 const NODE_ID = /^[0-9a-f]{40}$/;
@@ -53,7 +54,8 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
         if (value.toLowerCase() === 'eof') replica.canEof = true;
         if (value.toLowerCase() === 'psync2') replica.canPsync2 = true;
         if (value.toLowerCase() === 'rdb-channel-repl') replica.isRedis8 = true;
-        if (announcedPosition(value) !== null) replica.knowsPositions = true;
+        replica.position = announcedPosition(value) ?? replica.position;
+        replica.lastChange = announcedLastChange(value) ?? replica.lastChange;
         if (EXTENSION.test(value) && replica.extensions.size < EXTENSIONS_MAX) {
           replica.extensions.add(value.split(':')[1]);
         }

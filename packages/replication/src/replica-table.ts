@@ -91,6 +91,7 @@ export class ReplicaTable {
   ack(client: number, offset: number, syncedOffset: number): Replica | undefined {
     const replica = this.get(client);
     if (replica === undefined) return undefined;
+    if (offset > replica.ackOffset) replica.advancedMs = this.#context.nowMs;
     replica.ackOffset = Math.max(replica.ackOffset, offset);
     replica.syncedOffset = syncedOffset;
     replica.ackMs = this.#context.nowMs;
@@ -128,6 +129,14 @@ export class ReplicaTable {
       if (replica.state === 'online' && replica.isFollower && lagMs <= goodReplicaLagMs) count++;
     }
     return count;
+  }
+
+  /** Whether a replica of the cluster has advanced since that time, or waits for this node's work on its snapshot. */
+  hasAdvancedSince(sinceMs: Millis): boolean {
+    return this.followers.some(
+      ({ nodeId, state, inFlightBytes, advancedMs }) =>
+        nodeId !== null && (advancedMs >= sinceMs || (state !== 'online' && inFlightBytes === 0)),
+    );
   }
 
   /** Makes the log keep the bytes that are still to be sent. */

@@ -2,6 +2,7 @@
 
 import type { Millis } from '@slotmesh/machine';
 import type { SnapshotContent } from './contract.ts';
+import type { CopyPosition } from './copies/position.ts';
 import { NOT_SYNCED } from './synced-offset.ts';
 
 /**
@@ -33,8 +34,12 @@ export class Replica {
   /** `capa eof` and `capa psync2`. */
   canEof = false;
   canPsync2 = false;
-  /** It has announced its position, and expects that of this node. */
-  knowsPositions = false;
+  /** A replica that has announced its position expects that of this node. */
+  position: CopyPosition | null = null;
+  /** Infinite unless the replica allows a resumption. */
+  lastChange: number = Number.POSITIVE_INFINITY;
+  /** When the replica last took more of its snapshot, showed that it works on it, or acknowledged more. */
+  advancedMs: Millis = Number.NEGATIVE_INFINITY;
   /** `capa rdb-channel-repl`, which Redis sends from 8.0 on. Redis announces no version. */
   isRedis8 = false;
   /** The names of `capa extension:NAME`. */

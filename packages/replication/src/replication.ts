@@ -22,8 +22,9 @@ import type {
 import type { WriteSaver } from './copies/given-up.ts';
 import { unnamedId } from './copies/order.ts';
 import { type CopyPosition, formatPosition, parsePosition, positionAt } from './copies/position.ts';
-import { isWrite } from './copies/writes.ts';
+import { isNoteOfSlots, isWrite } from './copies/writes.ts';
 import { collectFacts, type ReplicationFacts } from './facts.ts';
+import type { LoadedChanges } from './history.ts';
 import { PrimaryLink } from './primary-link.ts';
 import { PrimarySide } from './primary-side.ts';
 import type { Replica } from './replica.ts';
@@ -265,6 +266,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     history.select(db);
     history.appendCommand(args);
     if (countsAsWrite) history.lastWrite = history.offset;
+    if (countsAsWrite || isWrite(args) || isNoteOfSlots(args)) history.lastChange = history.offset;
     this.#side.table.skippedWrites.appended(args);
   }
 
@@ -285,6 +287,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     history.select(db);
     history.log?.append(bytes, start, end);
     history.lastWrite = history.offset;
+    history.lastChange = history.offset;
   }
 
   // ---- the stream that this node follows
@@ -293,10 +296,10 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   /**
    * The next `bytes` bytes of what `apply` effects carried have been executed, to the end of a command that is not
    * within a transaction; the stream has selected `db` there. `PrimaryStream` counts them. To be called while the
-   * effects are carried out, in their order. The last `quietBytes` have no write.
+   * effects are carried out, in their order. The last `quietBytes` have no write, and the last `idleBytes` change nothing at all.
    */
-  applied(bytes: number, db: number, quietBytes = 0): void {
-    this.#link.applied(bytes, db, quietBytes);
+  applied(bytes: number, db: number, quietBytes = 0, idleBytes = 0): void {
+    this.#link.applied(bytes, db, quietBytes, idleBytes);
   }
 
   /** Handles REPLCONF ACK without going through `command`. */
@@ -471,6 +474,21 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return id === own.id && offset === own.offset ? Math.max(own.lastWrite, 0) : offset;
   }
 
+  /** To be called before the first input. Replicas that lack only these changes need no snapshot. @internal */
+  noteLoaded(saved: SavedHistory, changes: LoadedChanges): void {
+    if (isHistory(saved)) this.#context.history.noteLoaded(changes, saved.id, saved.streamDb);
+  }
+
+  /** The length and the destination of the bridge with which the stream begins, until it is executed. @internal */
+  get bridge(): { readonly bridgeBytes: number; readonly offset: number } | null {
+    return this.#link.inflow.bridged;
+  }
+
+  /** Whether a replica has got further in its synchronization or in the stream since that time. @internal */
+  hasReplicaAdvancedSince(sinceMs: Millis): boolean {
+    return this.#side.table.hasAdvancedSince(sinceMs);
+  }
+
   /** From now on no snapshot replaces writes until `saver` has them. @internal */
   saveWritesBy(saver: WriteSaver): void {
     this.#context.saver = saver;
@@ -516,7 +534,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
       `offset=${history.offset}`,
       `log=${log === null ? '-' : `${log.first}..${log.end}`}`,
       `db=${history.db}`,
-      `unapplied=${this.#link.unapplied.length}`,
+      `unapplied=${this.#link.inflow.unapplied.length}`,
       `replicas=[${replicas.join(' ')}]`,
     ].join(' ');
   }

@@ -20,16 +20,16 @@ export class UnappliedBytes {
     this.length += bytes.length;
   }
 
-  /** Moves the first `count` bytes to the end of `log`. */
-  moveTo(log: StreamLog, count: number): void {
+  /** Moves the first `count` bytes to the end of `log`, or drops them. */
+  moveTo(log: StreamLog | null, count: number): void {
     assert(count >= 0 && count <= this.length, `${count} bytes applied, ${this.length} were there`);
     this.length -= count;
     const isLarge = count > LARGE_BYTES;
     while (count > 0) {
       const chunk = this.#chunks[this.#next];
       const end = Math.min(this.#at + count, chunk.length);
-      if (isLarge && end - this.#at >= ADOPTED_BYTES_MIN) log.adopt(chunk.subarray(this.#at, end));
-      else log.append(chunk, this.#at, end);
+      if (isLarge && end - this.#at >= ADOPTED_BYTES_MIN) log?.adopt(chunk.subarray(this.#at, end));
+      else log?.append(chunk, this.#at, end);
       count -= end - this.#at;
       this.#at = end;
       if (end === chunk.length) {

@@ -36,6 +36,8 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
       const copies = cluster?.features.all.find((one) => one instanceof CopyGuard);
       const loaded = copies?.withStopOffset(inFiles) ?? inFiles;
       replication.start(loaded?.history ?? null, isReplica);
+      if (loaded?.history && loaded.lastChanges)
+        replication.machine.noteLoaded(loaded.history, loaded.lastChanges);
       copies?.dataLoaded(loaded);
       const isVouchedFor = persistence.guarantor?.dataLoaded(loaded) ?? false;
       cluster?.dataLoaded(!isVouchedFor && !hasData(server, loaded));

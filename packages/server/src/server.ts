@@ -157,6 +157,7 @@ export class Server implements ServerParts {
       persistence: this.persistence,
       processor: () => this.processor,
       history: () => this.replication.savedHistory(),
+      commandEnd: () => this.replication.position.commandEnd,
       isReplica: () => this.replication.role === 'replica',
       isTorn: () => this.replication.isTorn,
       isTakingOver: () => this.#cluster?.core.isTakingOver ?? false,

@@ -128,6 +128,8 @@ export class Dataset implements ElementExpiry {
    */
   get expiresKeys(): boolean {
     const { standingExpiry, isBusy } = this.#server.availability;
+    // A primary that may have been replaced keeps its copy as it is, so that it can follow without a snapshot.
+    if (this.#server.durableReplies?.keepsKeys) return false;
     return this.activeExpire && standingExpiry === 'delete' && !isBusy;
   }
 

@@ -21,7 +21,8 @@ export function isWrite(args: Arguments): boolean {
   }
 }
 
-function isNoteOfSlots(args: Arguments): boolean {
+/** For a command that is no write: whether it changes what a replica knows about moving slots. */
+export function isNoteOfSlots(args: Arguments): boolean {
   if (args.count < 2 || !isWord(args, 0, 'CLUSTER')) return false;
   return isWord(args, 1, 'SETSLOT') || isWord(args, 1, 'SYNCSLOTS');
 }

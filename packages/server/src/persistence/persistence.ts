@@ -1,6 +1,7 @@
 // The data file of a server (`dbfilename`): loaded at the start; written by SAVE, BGSAVE, the `save` rules, and at the end. It is
 // written in slices while clients are served, and holds the data as they were when it began: there is no fork, and no client waits.
 
+import type { LastChanges } from '@slotmesh/aof/internal';
 import { type LoadingFacts, REDIS_VERSION, type SaveOutcome } from '@slotmesh/commands';
 import {
   type CommandProcessor,
@@ -80,6 +81,8 @@ export interface LoadedData {
   readonly isAppended?: boolean;
   /** An operator has chosen to go back to these data. */
   readonly isRollback?: boolean;
+  /** @internal */
+  readonly lastChanges?: LastChanges | undefined;
 }
 
 /** A part that promises other nodes what the data and their files contain, as durable writes do. */
@@ -97,6 +100,8 @@ export interface DataGuarantor {
 }
 
 export class Persistence implements PersistencePort {
+  /** Grows for as long as a load makes progress. @internal */
+  loadSteps = 0;
   guarantor: DataGuarantor | null = null;
   /** The server is shutting down. */
   isEnding = false;
@@ -178,6 +183,7 @@ export class Persistence implements PersistencePort {
   }
 
   loaded(bytes: number): void {
+    this.loadSteps++;
     if (this.#loading !== null) this.#loading.loadedBytes = bytes;
   }
 

@@ -22,7 +22,7 @@ import { hostOf } from '../clients/address.ts';
 import { fileFailureText } from '../runtime/error-text.ts';
 import type { Stage } from '../runtime/turn.ts';
 import { Failover } from './failover.ts';
-import { wordReplication } from './notices.ts';
+import { LinkLog } from './link-log.ts';
 import { OwnPosition } from './own-position.ts';
 import { ReplicaConnections } from './replica-connections.ts';
 import { ReplicaIdentities } from './replica-identities.ts';
@@ -96,6 +96,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** @internal */
   readonly rescue: WriteRescue;
   readonly #upstream: Upstream;
+  readonly #linkLog: LinkLog;
   readonly #sender: SnapshotSender;
   readonly #streamFiles: StreamFiles;
   #machine: Replication;
@@ -151,7 +152,10 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.identities = new ReplicaIdentities(parts, (client) =>
       this.#machine.announcementOf(client),
     );
+    this.#linkLog = new LinkLog(log, host.time);
     this.#upstream = new Upstream(parts, {
+      position: this.position,
+      linkLog: this.#linkLog,
       machine: () => this.#machine,
       processor: () => this.#processor,
       input: (input) => this.#input(input),
@@ -307,7 +311,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   #noticed(notice: ReplicationNotice): void {
-    const { heartbeat, log, watcher } = this.#parts;
+    const { heartbeat, watcher } = this.#parts;
     heartbeat.noteEvent();
     watcher?.replicationNoticed(notice);
     const { kind } = notice;
@@ -320,8 +324,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     if (kind === 'promoted') this.position.begin();
     if (kind === 'promoted' || kind === 'partialSyncAccepted' || kind === 'fullSyncFinished')
       this.rescue.end();
-    const [level, line] = wordReplication(notice, (client) => this.#replicas.name(client));
-    log[level](line);
+    this.#linkLog.noticed(notice, (client) => this.#replicas.name(client));
     // PSYNC FAILOVER promotes a replica without REPLICAOF.
     if (kind === 'promoted') this.#noteInConfig('');
     this.failover.noticed(notice);

@@ -13,6 +13,8 @@ interface PositionOwner {
 }
 
 export class OwnPosition {
+  /** The primary's stream that this node executes. */
+  stream: { readonly pendingBytes: number } | null = null;
   readonly #parts: NodeReplicationParts;
   readonly #owner: PositionOwner;
   /** The changes of the keyspace that the position accounts for. Null until the first data are loaded. */
@@ -79,6 +81,15 @@ export class OwnPosition {
   get current(): CopyPosition & SavedHistory {
     this.update();
     return this.#owner.machine.position;
+  }
+
+  /** With durable writes: the offset at which the command that runs now ends in the stream. Otherwise, and in a bridge, -1. */
+  get commandEnd(): number {
+    const { machine } = this.#owner;
+    if (machine.membership === null) return -1;
+    if (machine.isWriting) return machine.offset;
+    if (this.stream === null || machine.bridge !== null) return -1;
+    return machine.offset + this.stream.pendingBytes;
   }
 
   /** What the files have to name; null if the data have no history. */

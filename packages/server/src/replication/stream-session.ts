@@ -48,7 +48,7 @@ export interface StreamSessionParts {
   /** The stream cannot continue. `isTorn`: the data have a part of the command or transaction that failed. */
   readonly failed: (reason: string, isTorn: boolean) => void;
   /** So many more bytes of the stream have been executed. */
-  readonly applied: (bytes: number, db: number, quietBytes: number) => void;
+  readonly applied: (bytes: number, db: number, quietBytes: number, idleBytes: number) => void;
 }
 
 export class StreamSession {
@@ -97,6 +97,11 @@ export class StreamSession {
     this.#session.database = parts.database;
     this.#session.isFromSlotmesh = parts.isFromSlotmesh;
     parts.processor.connect(this.#session);
+  }
+
+  /** See `PrimaryStream`. */
+  get pendingBytes(): number {
+    return this.#stream.pendingBytes;
   }
 
   /** Executes the commands that are complete: now, or some of them in later turns. The bytes must not change any more. */
@@ -150,7 +155,12 @@ export class StreamSession {
     } finally {
       clocks.endBatch();
     }
-    applied(stream.takeApplied(this.#refusal === null), database, stream.quietBytes);
+    applied(
+      stream.takeApplied(this.#refusal === null),
+      database,
+      stream.quietBytes,
+      stream.idleBytes,
+    );
     return isDone;
   }
 

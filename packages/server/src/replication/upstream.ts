@@ -9,7 +9,9 @@ import type {
 } from '@slotmesh/replication/internal';
 import { fileFailureText } from '../runtime/error-text.ts';
 import { type ExpectedPeer, nodeCredentials } from '../security/peer-check.ts';
+import type { LinkLog } from './link-log.ts';
 import { printable } from './notices.ts';
+import type { OwnPosition } from './own-position.ts';
 import { PrimaryLink, type PrimaryLinkListener } from './primary-link.ts';
 import { NODE_ID_QUESTION } from './replica-identities.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';
@@ -26,6 +28,8 @@ type UpstreamEffect = Extract<
 
 /** The side of `NodeReplication` that runs the rules. */
 interface UpstreamOwner {
+  readonly position: OwnPosition;
+  readonly linkLog: LinkLog;
   machine(): Replication;
   processor(): CommandProcessor;
   input(input: ReplicationInput): void;
@@ -139,12 +143,13 @@ export class Upstream implements PrimaryLinkListener {
   // ---- the connection -----------------------------------------------------------------------------------------------
 
   #expected(id: string | undefined): ExpectedPeer | null {
-    const { config, log } = this.#parts;
+    const { config } = this.#parts;
     const members = this.#parts.members();
     if (id === undefined || members === null) return null;
     return {
       ...{ members, id, credentials: nodeCredentials(config), question: NODE_ID_QUESTION },
-      rejected: (reason) => log.warning(`Not synchronizing with the PRIMARY's address. ${reason}`),
+      rejected: (reason) =>
+        this.#owner.linkLog.failed(`Not synchronizing with the PRIMARY's address. ${reason}`),
     };
   }
 
@@ -191,12 +196,13 @@ export class Upstream implements PrimaryLinkListener {
       isFromSlotmesh: this.#isPrimarySlotmesh,
       killed: () => this.#link.fail(),
       failed: (reason, isTorn) => this.#applyFailed(printable(reason), isTorn),
-      applied: (bytes, streamDb, quietBytes) => {
-        this.#owner.machine().applied(bytes, streamDb, quietBytes);
+      applied: (bytes, streamDb, quietBytes, idleBytes) => {
+        this.#owner.machine().applied(bytes, streamDb, quietBytes, idleBytes);
         this.#owner.schedule();
         watcher?.applied();
       },
     });
+    this.#owner.position.stream = this.#stream;
   }
 
   /** A script that is paused must not see the data change. The primary's link is not read until it is over. */
@@ -232,5 +238,6 @@ export class Upstream implements PrimaryLinkListener {
   #endStream(): void {
     this.#stream?.close();
     this.#stream = null;
+    this.#owner.position.stream = null;
   }
 }

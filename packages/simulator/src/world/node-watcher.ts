@@ -15,6 +15,7 @@ export function watchNode(
   /** Observers do not know a server that has not started yet. */
   const isKnown = (): boolean => node.life > life;
   /** Up to where the stream of the primary has arrived. */
+  let bridgeBytes = 0;
   let receivedOffset = 0;
   let wasPrimary = false;
   let writtenOffset = -1;
@@ -85,10 +86,15 @@ export function watchNode(
         tell('wrote', node, position);
       },
       streamBegun() {
-        receivedOffset = node.position.offset;
+        const { bridge } = node.replication;
+        bridgeBytes = bridge?.bridgeBytes ?? 0;
+        receivedOffset = bridge?.offset ?? node.position.offset;
         tell('streamBegun', node);
       },
-      streamReceived(bytes) {
+      streamReceived(received) {
+        // A bridge is no part of the stream. The data that it leads to are compared as any others.
+        const bytes = received.subarray(Math.min(bridgeBytes, received.length));
+        bridgeBytes -= received.length - bytes.length;
         const position = { id: node.position.id, offset: receivedOffset };
         receivedOffset += bytes.length;
         hash.value(index, receivedOffset);

@@ -408,8 +408,9 @@ export class AppendOnly implements AppendOnlyPort {
     const { host, config, log, persistence, processor } = this.#parts;
     const startedMs = host.time.monotonicMs();
     const replay = processor().openReplay();
+    const loader = new Loader({ host, config, log, persistence, replay });
     try {
-      yield* recovery.load(new Loader({ host, config, log, persistence, replay }), files);
+      yield* recovery.load(loader, files);
     } finally {
       this.#failedInLoad = replay.failedCount;
       replay.close();
@@ -420,7 +421,8 @@ export class AppendOnly implements AppendOnlyPort {
     const mayBeBehind =
       !recovery.wasClosed && (!isAlways || config.isOn('no-appendfsync-on-rewrite'));
     const isRollback = yield* recovery.takeRollback();
-    this.#loaded = { history: recovery.history, mayBeBehind, isAppended: true, isRollback };
+    const [{ history }, { lastChanges }] = [recovery, loader];
+    this.#loaded = { history, mayBeBehind, isAppended: true, isRollback, lastChanges };
     if (!this.isOn) return;
     const appender = this.feed.attach(yield* recovery.open());
     // CONFIG SET may have turned the file off meanwhile. Its seals would keep recording the current offset, without the commands.

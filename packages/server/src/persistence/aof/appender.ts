@@ -153,11 +153,11 @@ export class Appender {
     return this.#pieces.find(({ sinceMs }) => sinceMs < Infinity)?.sinceMs ?? this.#unsealedSinceMs;
   }
 
-  /** `timeMs` is for a `#TS:` line; null = none. */
-  command(database: number, args: Arguments, timeMs: number | null): void {
+  /** `timeMs` is for a `#TS:` line; null = none. `offset`: see `AofWriter.commandAt`. */
+  command(database: number, args: Arguments, timeMs: number | null, offset = -1): void {
     if (this.#unsealedSinceMs === Infinity) this.#unsealedSinceMs = this.#owner.time.monotonicMs();
     if (timeMs !== null) this.#writer.timestamp(timeMs);
-    this.#writer.command(database, args);
+    this.#writer.commandAt(database, args, offset);
   }
 
   /** There are commands, and they can be written inline as soon as no fsync runs: the kernel may block a write during one. */

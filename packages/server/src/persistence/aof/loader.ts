@@ -9,6 +9,7 @@ import {
   BASE_FIELDS,
   beginsWithRdb,
 } from '@slotmesh/aof';
+import { LastChanges } from '@slotmesh/aof/internal';
 import type { Replay } from '@slotmesh/commands';
 import type { DatasetLoader } from '@slotmesh/commands/internal';
 import type { Config } from '../../config/config.ts';
@@ -23,6 +24,8 @@ const SLICE_MS = 5;
 /** Compressed bytes of an RDB part may unpack to 88 times this size. */
 const PIECE_BYTES: number = 16 * 1024;
 const FAILURES_LOGGED_MAX = 10;
+/** Within these limits, a node of a cluster keeps as many bytes of the last commands as its backlog holds. A replica executes them in one step. */
+const KEPT_BYTES = { min: 1024 * 1024, max: 16 * 1024 * 1024 } as const;
 const WAY_OUT =
   'No file was changed. `slotmesh aof check` shows the details, and `slotmesh aof restore` copies what is before the damage.';
 
@@ -54,20 +57,27 @@ export interface LoaderParts {
 class Refusal extends Error {}
 
 export class Loader {
+  readonly lastChanges: LastChanges | undefined;
   readonly #parts: LoaderParts;
   #loadedBytes = 0;
+  /** Where the last changes begin, counted from the start of the present file. */
+  #keptFrom = 0;
   #loggedCount = 0;
   /** The incremental file that continues the base, if the base names it. */
   #nextSequence: number | undefined;
 
   constructor(parts: LoaderParts) {
     this.#parts = parts;
+    if (parts.config.isOn('cluster-enabled')) this.lastChanges = new LastChanges();
   }
 
   /** Loads into empty databases. After an error they have a part of the data. */
   *load(files: readonly ListedFile[]): Steps<LoadedFile[]> {
     const sizes = files.map(({ path }) => this.#sizeOf(path));
-    this.#parts.persistence.beginLoading(sizes.reduce((sum, size) => sum + size, 0));
+    const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
+    const backlogBytes = this.#parts.config.number('repl-backlog-size');
+    this.#keptFrom = totalBytes - Math.min(Math.max(backlogBytes, KEPT_BYTES.min), KEPT_BYTES.max);
+    this.#parts.persistence.beginLoading(totalBytes);
     const loaded: LoadedFile[] = [];
     for (const [i, file] of files.entries()) {
       const isLast = i === files.length - 1;
@@ -79,6 +89,7 @@ export class Loader {
         throw new Refusal(`Error reading the append only file ${file.path}: ${reason}`);
       }
       if (file.isBase) this.#checkSuccessor(file, files[1]);
+      this.#keptFrom -= sizes[i];
     }
     return loaded;
   }
@@ -197,7 +208,8 @@ export class Loader {
   ): Steps<Uint8Array[]> {
     const { replay } = this.#parts;
     const { time } = this.#parts.host;
-    const reader = new AofReader(range.start);
+    const reader =
+      this.lastChanges?.reader(range.start, this.#keptFrom) ?? new AofReader(range.start);
     const tail: Uint8Array[] = [];
     replay.nextFile();
     const apply = (): void =>
@@ -245,6 +257,7 @@ export class Loader {
     try {
       for (let position = 0; position < end; ) {
         const chunk = yield* nextChunk(file);
+        this.#parts.persistence.loadSteps++;
         if (chunk === null) return;
         let untilMs = time.monotonicMs() + SLICE_MS;
         const stop = Math.min(chunk.length, end - position);

@@ -46,6 +46,8 @@ export interface WritePathParts {
   readonly heartbeat: Heartbeat;
   readonly processor: () => CommandProcessor;
   readonly history: () => AofHistory | null;
+  /** See `OwnPosition.commandEnd`. */
+  readonly commandEnd: () => number;
   readonly isReplica: () => boolean;
   /** This replica is about to replace its primary, and waits until it has synced everything. */
   readonly isTakingOver: () => boolean;
@@ -144,8 +146,9 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
 
   command(database: number, args: Arguments): void {
     this.position++;
-    const { clocks } = this.#parts;
-    this.appender?.command(database, args, this.hasTimestamps ? clocks.wallMs() : null);
+    const { clocks, commandEnd } = this.#parts;
+    const timeMs = this.hasTimestamps ? clocks.wallMs() : null;
+    this.appender?.command(database, args, timeMs, commandEnd());
     if (!this.isPending) this.schedule();
   }
 
