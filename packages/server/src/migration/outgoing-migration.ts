@@ -198,7 +198,8 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     this.#rules.watch(nowMs);
     this.#measure(nowMs);
     const heardAtMs = Math.max(this.#rules.answeredAtMs, this.#connectedAtMs);
-    const isSilent = nowMs - heardAtMs > SILENCE_MS_MAX && !this.#rules.isPaused;
+    const silenceMsMax = Math.max(SILENCE_MS_MAX, 2 * this.#rules.recordMsMax);
+    const isSilent = nowMs - heardAtMs > silenceMsMax && !this.#rules.isPaused;
     if (isSilent || this.#hasMoved()) {
       this.#mayBeThere = true;
       this.#connection?.destroy();

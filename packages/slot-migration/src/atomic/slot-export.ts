@@ -40,6 +40,8 @@ const CHANGES_BYTES_MAX = 256 * 1024 * 1024;
 const FEW_KEYS = 1000;
 /** Writes are held back for this long at most before TAKE. Then clients go on, and the next attempt has less to send. */
 const HOLD_MS_MAX = 3000;
+/** A record takes several syncs, and a repeat makes slow disks no faster. So each attempt that has waited in vain doubles the limit, up to this. */
+const RECORD_MS_MAX = 48_000;
 const RETRY_MS = 1000;
 /** Between two checks whether the handover is saved. */
 const SAVE_POLL_MS = 1;
@@ -93,6 +95,8 @@ export class SlotExport {
   heldMs = 0;
   /** When the target has answered last; 0 = never. */
   answeredAtMs = 0;
+  /** For how long the shards may take to record the move. @internal */
+  recordMsMax: number = HOLD_MS_MAX;
   readonly #options: SlotExportOptions;
   #decoder = new ReplyDecoder();
   /** What the target has not answered yet, in order. */
@@ -456,6 +460,7 @@ export class SlotExport {
 
   #tryLater(reason: string, nowMs: number): void {
     this.#release(nowMs);
+    if (reason === NOT_RECORDED) this.recordMsMax = Math.min(2 * this.recordMsMax, RECORD_MS_MAX);
     if (!reason.startsWith(DELETING)) this.#attempts++;
     if (this.#attempts >= ATTEMPTS_MAX) {
       this.#end('failed', reason, nowMs);
@@ -531,7 +536,7 @@ export class SlotExport {
     } else if (
       !isGranted &&
       this.#heldSinceMs !== null &&
-      nowMs - this.#heldSinceMs > HOLD_MS_MAX
+      nowMs - this.#heldSinceMs > (this.#isPreparing ? this.recordMsMax : HOLD_MS_MAX)
     ) {
       // The next attempt sends the backlog while writers wait, however long that takes.
       if (!this.#window.isEmpty) this.#throttle.exhaust();
@@ -548,7 +553,7 @@ export class SlotExport {
       return this.isOver;
     }
     const outcome = commit.outcome();
-    const isLate = nowMs - (this.#heldSinceMs ?? nowMs) > HOLD_MS_MAX;
+    const isLate = nowMs - (this.#heldSinceMs ?? nowMs) > this.recordMsMax;
     if (outcome === 'taken') this.#end('success', '', nowMs);
     else if (outcome === 'unknown') this.#end('failed', NOT_LEADING, nowMs);
     else if ((this.#isCancelled || isLate) && commit.withdraw()) {
