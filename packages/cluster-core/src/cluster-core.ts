@@ -2,7 +2,7 @@
 // the cluster's state once per batch, and decides where a command is served.
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
-import { SlotSet } from '@slotmesh/crc16-slots';
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import { type Answering, decideAnswering, Failover } from '@slotmesh/failover/internal';
 import {
   type IgnoredReason,
@@ -36,11 +36,12 @@ import type {
 import { FailoverSink } from './failover-sink.ts';
 import { LateResume } from './late-resume.ts';
 import { Lease } from './lease.ts';
-import { comparisonWaitMs, findStrayKeys, mayHaveReplicas, recoveryWaitMs } from './loaded-data.ts';
+import { comparisonWaitMs, mayHaveReplicas, recoveryWaitMs } from './loaded-data.ts';
 import { needsSave, Operator } from './operator.ts';
 import { clusterOptionsOf } from './options.ts';
 import { decideRoute } from './route.ts';
 import { SlotChanges } from './slot-changes.ts';
+import { StrayKeys } from './stray-keys.ts';
 
 /** What the machine is made of. */
 export interface ClusterCoreParts {
@@ -90,8 +91,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   #stalledUntilMs: Millis = 0;
   /** Why nodes.conf cannot be saved; null = it can be saved. */
   #saveFailure: string | null = null;
-  /** Slots without an owner of which this node had keys when it was promoted or started. */
-  #strays: SlotSet = SlotSet.EMPTY;
+  readonly #strayKeys: StrayKeys;
   /** The state was 'fail' at the last check, so it may change with time alone. */
   #isStateCheckDue = true;
   /** The state depends on something outside the table that has changed. */
@@ -117,6 +117,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#failover = new Failover({ topology, options, random, facts, nowMs, tellsEpochs: true });
     this.#failoverSink = new FailoverSink(this.#gossip);
     this.#clusterState = new ClusterState(nowMs, topology);
+    this.#strayKeys = new StrayKeys(topology, facts, this.#gossip);
     this.#lease = new Lease(topology, this.#gossip, nowMs);
     this.#lateResume = new LateResume(this.#gossip, this.#failover, this.#lease);
     const operatorParts = {
@@ -186,9 +187,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     const sink = this.#failoverSink.at(nowMs, effects);
     for (const news of this.#gossip.takeNews()) {
       this.#failover.step(nowMs, news, sink);
-      // The slots that this node and its primary had have no owner.
-      if (news.kind === 'replicationCycle')
-        this.#adoptSlots(findStrayKeys(this.topology, this.#facts).unowned, effects);
+      if (news.kind === 'replicationCycle') this.#strayKeys.cycleBroken(effects);
     }
     // Commands may run before the batch ends, and the voters may have changed.
     if (this.#gossip.isStateDirty) this.#lease.invalidate();
@@ -220,7 +219,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#failover.settle(nowMs, this.#failoverSink.at(nowMs, effects));
     // The replica would claim the slots that are being handed over to another primary.
     this.#gossip.isPaused = this.#failover.isPaused && !this.#gossip.isHandingOver;
-    this.#dropStrays(effects);
+    this.#strayKeys.settle(this.#failoverSink.takePromotion(), effects);
     const isDirty = this.#gossip.takeStateDirty() || this.#isStateStale;
     this.#isStateStale = false;
     if (isDirty) this.#lease.invalidate();
@@ -252,9 +251,15 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
 
   /**
    * To be called once, when the data of this process has been loaded. `isMissing`: there was
-   * nothing to load. Changes are saved with the batch's {@link settle}.
+   * nothing to load. `adoptsSlots`: a primary takes the slots without an owner in which it has keys.
+   * Changes are saved with the batch's {@link settle}.
    */
-  dataLoaded(nowMs: Millis, isMissing: boolean, effects: EffectSink<ClusterEffect>): void {
+  dataLoaded(
+    nowMs: Millis,
+    isMissing: boolean,
+    effects: EffectSink<ClusterEffect>,
+    adoptsSlots = true,
+  ): void {
     const { topology } = this;
     if (topology.isReplica(topology.self)) return;
     const waitMs =
@@ -265,10 +270,9 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
       this.#gossip.stepDown(nowMs, nowMs + waitMs, effects);
       effects.push({ kind: 'notice', notice: { kind: 'dataMissing', waitMs } });
     }
-    const { foreign, unowned } = findStrayKeys(topology, this.#facts);
-    this.#dropKeys(foreign, effects);
-    if (topology.wasReset) this.#strays = unowned;
-    else this.#adoptSlots(unowned, effects);
+    // With durable writes, the keepers tell a primary that it was replaced.
+    if (!this.#reliesOnKeepers) this.#clusterState.loaded(nowMs, topology, this.#options);
+    this.#strayKeys.loaded(adoptsSlots, effects);
   }
 
   /**
@@ -388,40 +392,6 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** Makes this node a replica of a primary, whatever keys it has. The caller knows that this primary leads its shard. */
   follow(nowMs: Millis, primary: NodeIndex, effects: EffectSink<ClusterEffect>): void {
     this.#failover.replicate(primary, this.#failoverSink.at(nowMs, effects));
-  }
-
-  /** Makes a primary the owner of slots that have no owner but keys on this node. */
-  #adoptSlots(unowned: SlotSet, effects: EffectSink<ClusterEffect>): void {
-    const { topology } = this;
-    if (unowned.count === 0 || topology.isReplica(topology.self)) return;
-    topology.assignSlots(unowned, topology.self);
-    this.#gossip.noteOwnChange(true);
-    effects.push({ kind: 'notice', notice: { kind: 'slotsAdopted', slots: [...unowned] } });
-  }
-
-  /** After a promotion: deletes the keys of others' slots. Some may have no owner yet. */
-  #dropStrays(effects: EffectSink<ClusterEffect>): void {
-    const { topology } = this;
-    if (this.#failoverSink.takePromotion()) {
-      const { foreign, unowned } = findStrayKeys(topology, this.#facts);
-      this.#strays = unowned;
-      this.#dropKeys(foreign, effects);
-    } else if (this.#strays.count > 0) {
-      const owned = [...this.#strays].filter((slot) => topology.ownerOf(slot) !== NO_NODE);
-      if (owned.length === 0) return;
-      this.#strays = this.#strays.difference(SlotSet.from(owned));
-      const isStale = (slot: number): boolean =>
-        topology.ownerOf(slot) !== topology.self && this.#facts.keyCountInSlot(slot) > 0;
-      this.#dropKeys(SlotSet.from(owned.filter(isStale)), effects);
-    }
-  }
-
-  /** Deletes keys of slots that other nodes own. The owners have newer ones. */
-  #dropKeys(foreign: SlotSet, effects: EffectSink<ClusterEffect>): void {
-    if (foreign.count === 0) return;
-    const slots = [...foreign];
-    effects.push({ kind: 'notice', notice: { kind: 'keysOfOthers', slots } });
-    effects.push({ kind: 'slotsLost', slots, deleteKeys: true });
   }
 
   /** Carries out a CLUSTER subcommand. Changes are saved with the batch's {@link settle}. */
@@ -567,7 +537,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** Sends such a member a module's message. Nothing is sent to other servers. `onAnyLink`: on the member's link, if this node has none. */
   sendModule(
     nowMs: Millis,
-    node: NodeIndex,
+    node: NodeIndex | { readonly link: LinkId },
     content: Pick<ModuleMessage, 'moduleId' | 'type' | 'payload'>,
     effects: EffectSink<ClusterEffect>,
     onAnyLink = false,

@@ -14,7 +14,7 @@ export class ClusterState {
   /**
    * When the process started. If the saved table had no other node, there is nothing to wait for.
    */
-  readonly #restartedMs: Millis;
+  #restartedMs: Millis;
   /** When this node last had no majority. */
   #minorityMs: Millis = Number.NEGATIVE_INFINITY;
   /** What the table lacked at the last {@link update}; null = nothing. */
@@ -23,6 +23,15 @@ export class ClusterState {
   /** `topology`: the table with which the node starts. */
   constructor(nowMs: Millis, topology: Topology) {
     this.#restartedMs = topology.size === 1 ? Number.NEGATIVE_INFINITY : nowMs;
+  }
+
+  /** A primary learns nothing while it loads its files. If the load has used up much of the wait, the wait begins again. */
+  loaded(nowMs: Millis, topology: Topology, { writableDelayMs }: ClusterOptions): void {
+    if (!Number.isFinite(this.#restartedMs) || writableDelayMs === 0) return;
+    if (nowMs - this.#restartedMs < writableDelayMs / 2) return;
+    this.#restartedMs = nowMs;
+    topology.clusterState = 'fail';
+    topology.revision++;
   }
 
   /** Computes the table's `clusterState`. Returns true if it changed. */

@@ -6,6 +6,7 @@
 // - If a slot with keys has no owner, this node takes it, as both do. But not after CLUSTER
 //   RESET: the keys may be those of the cluster that the node has left. If the node joined that
 //   cluster again, it could win the slot, and the owner would delete the current keys.
+//   Nor with `--join`: the node may have lost its nodes.conf, and would serve old data as a second cluster.
 // - A primary without data leaves its place to its replicas, which have it (step-down.ts of
 //   gossip). One that has crashed does so if a replica is ahead of it (offset-comparison.ts).
 
@@ -57,7 +58,7 @@ export function mayHaveReplicas(topology: Topology): boolean {
 
 /**
  * How long a primary waits at most for the offsets of its replicas. A replica that has restarted
- * too gets a node timeout to load its data, and then needs a few attempts to connect.
+ * too gets a node timeout to start, and then needs a few attempts to connect. Its load extends the wait.
  */
 export function comparisonWaitMs(nodeTimeoutMs: number): Millis {
   return nodeTimeoutMs + 3000;

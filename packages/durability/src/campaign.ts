@@ -100,8 +100,11 @@ export class Campaign {
       this.startsEmpty ? this.lost?.covers(one) : qualifies(one, self),
     );
     if (record === undefined) return null;
-    const members =
-      record.phase === 'starting' || this.startsEmpty ? [entryOf(self)] : record.members;
+    // The other members have the data that the operator has given up, so none of them may succeed this node before it has synchronized.
+    const kept = facts.isRolledBack?.()
+      ? record.members.filter(({ node }) => node === self.node)
+      : record.members;
+    const members = record.phase === 'starting' || this.startsEmpty ? [entryOf(self)] : kept;
     return { ...record, term: this.#term, leader: self.node, members };
   }
 

@@ -128,6 +128,12 @@ export interface DurabilityFacts {
   isDisposable?(): boolean;
   /** Whether a node is silent, and one with another id has taken its place. @internal */
   isReplaced?(node: string): boolean;
+  /** Whether a node is loading the files of its start, and makes progress. @internal */
+  isLoading?(node: string): boolean;
+  /** Whether a replica of this primary is getting on with its synchronization. @internal */
+  isReplicaCatchingUp?(): boolean;
+  /** Whether an operator has taken this primary's data back in time, and it has not led with them yet. @internal */
+  isRolledBack?(): boolean;
   /** Where a node runs, if that is known. Keepers are spread over machines and zones. */
   placeOf?(node: string): Place | undefined;
   /** How busy a node is with other shards, from 0 up. Of equally placed nodes, the least busy becomes a keeper, or stays one if `isKeeper`. */
@@ -156,6 +162,8 @@ export interface ElectionFacts {
   lossOf(node: string): Exclude<Loss, 'resigned'> | null;
   /** Whether this replica may be promoted now. */
   mayStand(): boolean;
+  /** Whether this replica has started so recently that its primary may have resigned for want of it. @internal */
+  hasJustStarted?(): boolean;
   /** Whether this node cannot write one of its files, or has waited too long for one. */
   isDiskFailing(): boolean;
   /** Positive if another node of this shard has a better copy than this one, negative for a worse one. Default, and null: the offsets decide. @internal */

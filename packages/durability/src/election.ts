@@ -141,6 +141,7 @@ export class Election {
     if (!electionFacts.mayStand() || (loss === 'resigned' && electionFacts.isDiskFailing())) {
       return null;
     }
+    if (loss === 'resigned' && electionFacts.hasJustStarted?.()) return null;
     // No voter checks this claim. With an outdated table it would take slots that no record protects, and their keys would be deleted.
     const unprotected = registers.live.reduce(
       (rest, { slots }) => rest.difference(slots),

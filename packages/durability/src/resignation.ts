@@ -6,7 +6,7 @@
 import type { Context } from './context.ts';
 import type { Stall } from './contract.ts';
 import { FIRST_WAIT_FACTOR } from './limits.ts';
-import { hasQuorum, type ShardRecord } from './record.ts';
+import { hasQuorum, keepersOf, type ShardRecord } from './record.ts';
 
 /** What a primary knows of itself at a tick. */
 export interface PrimaryState {
@@ -49,11 +49,20 @@ export class Resignation {
     this.isDue = isStuck || this.#diskMs > options.memberTimeoutMs;
   }
 
+  /** Slow work is no failure. A successor would have to wait for the same load, begin the synchronization again, or undo the rollback. */
+  #isWorkUnderWay(record: ShardRecord, { cause }: Stall): boolean {
+    const { facts } = this.#context;
+    if (facts.isRolledBack?.()) return true;
+    if (cause === 'min-replicas' && facts.isReplicaCatchingUp?.()) return true;
+    return [...keepersOf(record), ...facts.replicas()].some((node) => facts.isLoading?.(node));
+  }
+
   /** For how long this primary bears its stall; null if a successor would do no better. */
   #patienceMs({ record, stall }: PrimaryState): number | null {
     const { facts, options } = this.#context;
     if (stall?.cause === 'not-member') return 0;
     if (stall?.cause !== 'keepers' && stall?.cause !== 'min-replicas') return null;
+    if (this.#isWorkUnderWay(record, stall)) return null;
     const running = new Set([facts.self().node, ...facts.reachableNodes()]);
     if (stall.cause === 'keepers' || !hasQuorum(record, (node) => running.has(node))) {
       return this.hasServed ? 0 : FIRST_WAIT_FACTOR * options.downAfterMs;

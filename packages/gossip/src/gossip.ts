@@ -575,7 +575,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   /** Sends such a member a module's message. Nothing is sent to other servers. */
   sendModule(
     nowMs: Millis,
-    node: NodeIndex,
+    node: NodeIndex | { readonly link: LinkId },
     content: ModuleContent,
     effects: EffectSink<GossipEffect>,
     onAnyLink = false,

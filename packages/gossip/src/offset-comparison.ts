@@ -3,7 +3,7 @@
 // stepped down, a replica that lags behind could replace it. So it compares first:
 //
 // 1. The primary serves nothing and refuses to synchronize its replicas. It is not failed.
-// 2. It waits for the offset of each replica that may be elected, for a limited time. A replica
+// 2. It waits for the offset of each replica that may be elected, for a limited time after its load. A replica
 //    that has restarted too reports 0 until it knows that its data are of the primary's history.
 //    Right after a promotion, nodes.conf may not yet list the other nodes of the shard as its
 //    replicas, so it waits for those as well.
@@ -12,9 +12,15 @@
 import { NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import { sendPing } from './links/ping.ts';
 import type { GossipContext } from './state/context.ts';
-import { type CopyFacts, hasElectableReplica, restartEndMs, stepDown } from './step-down.ts';
+import {
+  awaitsLoad,
+  type CopyFacts,
+  hasElectableReplica,
+  restartEndMs,
+  stepDown,
+} from './step-down.ts';
 
-/** Starts the comparison. It ends at `untilMs` at the latest. A replica has to exceed `offset`; default: this node's. */
+/** Starts the comparison. It ends at `untilMs`, unless a replica is still loading. A replica has to exceed `offset`; default: this node's. */
 export function compareOffsets(context: GossipContext, untilMs: number, offset?: number): void {
   context.comparesUntilMs = untilMs;
   context.loadedOffset = offset ?? context.facts.replicationOffset();
@@ -27,6 +33,9 @@ export function watchComparison(context: GossipContext): void {
   const { self } = topology;
   const isVoter = topology.isVoter(self);
   const unknown = [...topology.nodes()].filter((node) => isAwaited(context, node));
+  if (awaitsLoad(context, unknown)) {
+    context.comparesUntilMs = Math.max(context.comparesUntilMs, restartEndMs(context));
+  }
   if (isVoter && unknown.length > 0 && nowMs < context.comparesUntilMs) {
     for (const replica of unknown) {
       const link = topology.outboundLink(replica);

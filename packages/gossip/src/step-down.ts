@@ -18,6 +18,8 @@ import type { GossipFacts } from './state/contract.ts';
 /** See `CompleteFacts` of failover. */
 export interface CopyFacts {
   compareCopy?(node: NodeIndex): number | null;
+  /** Whether a replica is loading a copy that may be better, and makes progress. */
+  awaitsLoadOf?(node: NodeIndex): boolean;
 }
 
 /**
@@ -44,6 +46,12 @@ export function restartEndMs({ nowMs, options }: GossipContext): number {
   return nowMs + options.nodeTimeoutMs + 1000;
 }
 
+/** A wait for one of these replicas counts from the last progress of its load. */
+export function awaitsLoad(context: GossipContext, replicas: readonly NodeIndex[]): boolean {
+  const facts: GossipFacts & CopyFacts = context.facts;
+  return replicas.some((replica) => facts.awaitsLoadOf?.(replica));
+}
+
 /** Reports this node as failed to the node at the other end of a link. */
 export function tellStepDown(context: GossipContext, link: LinkId): void {
   const { topology } = context;
@@ -59,6 +67,9 @@ export function watchStepDown(context: GossipContext): void {
   const { topology, nowMs } = context;
   const { self } = topology;
   if (!topology.hasStatus(self, StatusBit.steppedDown)) return;
+  if (awaitsLoad(context, topology.replicasOf(self))) {
+    context.steppedDownUntilMs = Math.max(context.steppedDownUntilMs, restartEndMs(context));
+  }
   if (hasElectableReplica(context)) {
     if (context.loadedOffset > 0) context.steppedDownUntilMs = restartEndMs(context);
   } else if (nowMs >= context.steppedDownUntilMs) {

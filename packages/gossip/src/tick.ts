@@ -79,6 +79,7 @@ export class Ticker {
 
   tick(context: GossipContext): void {
     const isStalled = this.#detectStall(context);
+    if (context.listensSinceMs === null) beginListening(context, isStalled);
     this.#keepLinks(context);
     if (context.nowMs - this.#randomPingMs >= RANDOM_PING_MS) {
       this.#randomPingMs = context.nowMs;
@@ -226,6 +227,17 @@ export class Ticker {
       if (!isStalled && needsWarning(context, node)) late.push(node);
     }
     if (late.length > 0) warnOf(context, late);
+  }
+}
+
+/** `isLate`: the node has loaded its files for a long time. The silence of members, and its majority, count from now. */
+function beginListening(context: GossipContext, isLate: boolean): void {
+  const { topology, nowMs } = context;
+  context.listensSinceMs = isLate ? nowMs : 0;
+  if (!isLate) return;
+  context.withoutMajorityMs = nowMs;
+  for (const node of topology.nodes()) {
+    if (topology.pingSentMs(node) !== 0) topology.setPingSent(node, nowMs);
   }
 }
 

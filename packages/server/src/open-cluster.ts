@@ -7,6 +7,7 @@ import { busPortOf } from './cluster/cluster-options.ts';
 import type { CopiesPort } from './cluster/copies-port.ts';
 import { CutOffPrimary } from './cluster/cut-off-primary.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
+import { LoadWatch } from './cluster/load-watch.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import { Automation } from './features/automation/automation.ts';
 import type { AutomationParts } from './features/automation/parts.ts';
@@ -52,6 +53,7 @@ function addFeatures(
     SentinelParts,
 ): void {
   const { cluster } = parts;
+  cluster.loads = cluster.features.add(new LoadWatch(parts));
   const singleShard = cluster.features.add(new SingleShard(parts));
   cluster.singleShard = singleShard;
   parts.server.replication.identities.stream = singleShard;
@@ -99,7 +101,8 @@ export function openCluster(
     const isUnfit = (): boolean =>
       lacksBase() || (feed.failure !== null && server.replication.role === 'replica');
     const parts: ClusterNodeParts & {
-      readonly facts: Pick<CopiesPort, 'compareCopy'> & {
+      readonly facts: Pick<CopiesPort, 'compareCopy' | 'awaitsLoadOf'> & {
+        lacksTerm(): boolean;
         hasHistoryOf(primary: NodeIndex): boolean | null;
       };
     } = {
@@ -131,6 +134,8 @@ export function openCluster(
         awaitsOffsetOf: (node) => server.cluster?.copies?.awaitsOffsetOf(node) ?? null,
         yieldsTo: (replica) => server.cluster?.copies?.yieldsTo(replica) ?? true,
         compareCopy: (node) => server.cluster?.copies?.compareCopy(node) ?? null,
+        awaitsLoadOf: (node) => server.cluster?.copies?.awaitsLoadOf(node) ?? false,
+        lacksTerm: () => cluster.core.reliesOnKeepers && !cluster.durable?.machine.isLeading,
         hasHistoryOf: (primary) => hasHistoryOf(topology, primary, server.replication),
       },
       electionPolicy,

@@ -240,7 +240,7 @@ const ROWS: readonly Row[] = [
     name: 'promotion-empties-open-slots',
     breaks: 'An elected replica deletes the keys of slots that are moving.',
     edit: {
-      file: 'cluster-core/src/cluster-core.ts',
+      file: 'cluster-core/src/stray-keys.ts',
       find: 'this.#strays = unowned; this.#dropKeys(foreign, effects);',
       replace: `const open = [...topology.migratingSlots.keys(), ...topology.importingSlots.keys()];
         this.#dropKeys(foreign.union(SlotSet.from(open)), effects);`,

@@ -60,9 +60,9 @@ export const RECOVERY: readonly Mutant[] = [
     breaks: 'A node that was reset takes the slots of the keys in its old RDB file.',
     edits: [
       {
-        file: 'cluster-core/src/cluster-core.ts',
-        find: 'if (topology.wasReset)',
-        replace: 'if (false)',
+        file: 'cluster-core/src/stray-keys.ts',
+        find: 'topology.wasReset ||',
+        replace: '',
       },
     ],
     script: 'reset-node-with-old-keys',

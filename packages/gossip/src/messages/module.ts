@@ -1,7 +1,7 @@
 // Messages of other parts of the server. They travel as those of a module, and only to nodes of this project.
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
-import { NO_LINK, type NodeIndex } from '@slotmesh/topology';
+import { type LinkId, NO_LINK, type NodeIndex } from '@slotmesh/topology';
 import type { GossipContext } from '../state/context.ts';
 import { ProofSupport } from '../state/peer-proofs.ts';
 import { buildHeader } from './header.ts';
@@ -17,16 +17,21 @@ export function reachesOwnKind(context: GossipContext, node: NodeIndex): boolean
 }
 
 /** `onAnyLink`: without a link of its own, this node uses the one that the member has opened and proven. */
-export function sendModule(
-  context: GossipContext,
-  node: NodeIndex,
-  content: ModuleContent,
-  onAnyLink: boolean,
-): void {
+function linkTo(context: GossipContext, node: NodeIndex, onAnyLink: boolean): LinkId {
   const { topology, proofs } = context;
   const mayUseInbound = onAnyLink && proofs.support(node) === ProofSupport.yes;
   const inbound = mayUseInbound ? topology.inboundLink(node) : NO_LINK;
-  const link = reachesOwnKind(context, node) ? topology.outboundLink(node) : inbound;
+  return reachesOwnKind(context, node) ? topology.outboundLink(node) : inbound;
+}
+
+/** Sends to a member, or on a link whose peer need not be proven. */
+export function sendModule(
+  context: GossipContext,
+  to: NodeIndex | { readonly link: LinkId },
+  content: ModuleContent,
+  onAnyLink: boolean,
+): void {
+  const link = typeof to === 'object' ? to.link : linkTo(context, to, onAnyLink);
   if (link === NO_LINK) return;
   const message: ModuleMessage = { kind: 'module', header: buildHeader(context), ...content };
   context.send(link, message);

@@ -19,7 +19,8 @@ export function isFirstContactPending(context: GossipContext, node: NodeIndex): 
   if (topology.dataReceivedMs(node) !== 0) return false;
   const link = topology.outboundLink(node);
   const askedMs = links.isUp(link) ? links.pingSentMs(link) : 0;
-  return nowMs - Math.max(topology.createdMs(node), askedMs) <= options.nodeTimeoutMs;
+  const sinceMs = Math.max(topology.createdMs(node), askedMs, context.listensSinceMs ?? 0);
+  return nowMs - sinceMs <= options.nodeTimeoutMs;
 }
 
 /** Notes that an owner that was not heard yet is said to have slots of this node. */

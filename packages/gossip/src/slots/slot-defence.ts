@@ -152,11 +152,14 @@ function isEstablished({ topology, options, nowMs, withoutMajorityMs }: GossipCo
 
 /**
  * Notes the time at which this node is no primary or has no majority. A node that knows no other one
- * is its own majority, which says nothing about the cluster that it joins.
+ * is its own majority, which says nothing about the cluster that it joins. So is the only primary of a cluster: with durable
+ * writes, only its term shows that it has not been replaced.
  */
 export function watchMajority(context: GossipContext): void {
   const { topology, nowMs } = context;
-  if (topology.size > 1 && topology.isVoter(topology.self) && hasMajority(context)) return;
+  const facts: GossipContext['facts'] & { lacksTerm?(): boolean } = context.facts;
+  const isInOffice = topology.isVoter(topology.self) && !facts.lacksTerm?.();
+  if (topology.size > 1 && isInOffice && hasMajority(context)) return;
   context.withoutMajorityMs = nowMs;
 }
 

@@ -176,6 +176,8 @@ export class GossipContext {
   recentImports: RecentImports | null = null;
   /** When this node last was no primary, or had no majority behind it. */
   withoutMajorityMs: Millis;
+  /** The first tick after a long start; 0 after a short one. A node opens no link while it loads its files, so the time before is no proof of anything. */
+  listensSinceMs: Millis | null = null;
   /** This node leaves its place to its replicas at least until then; see step-down.ts. */
   steppedDownUntilMs: Millis = Number.NEGATIVE_INFINITY;
   /** The latest end of this primary's comparison with its replicas; 0 = there is none. See offset-comparison.ts. */

@@ -106,6 +106,8 @@ export class ClusterNode implements ClusterPort, Stage {
   singleShard: SingleShardPort | null = null;
   /** @internal */
   sentinel: SentinelService | null = null;
+  /** @internal */
+  loads: { isLoading(node: NodeIndex): boolean } | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
@@ -214,7 +216,7 @@ export class ClusterNode implements ClusterPort, Stage {
     const early = this.#earlyRoles ?? [];
     this.#earlyRoles = null;
     for (const effect of early) this.#parts.role(effect);
-    this.core.dataLoaded(nowMs, isMissing, this.#outbox);
+    this.core.dataLoaded(nowMs, isMissing, this.#outbox, this.automation === null);
     if (mayBeBehind) this.compareCopies({});
     this.#schedule();
   }
@@ -387,9 +389,7 @@ export class ClusterNode implements ClusterPort, Stage {
     } catch (error) {
       guard.caught("carrying out the cluster's rules", error);
     }
-    if (input.kind === 'message' && input.message.kind === 'module') {
-      this.features.receive(input.link, input.message);
-    }
+    if (input.kind === 'message') this.features.observe(input.link, input.message);
     // New nodes are connected to at the next beats, and a cluster that is down recovers at one. A new node just waits.
     const { linkedCount, size, clusterState } = this.topology;
     const isNew = size === 1 && this.topology.census.voters === 0;
@@ -534,7 +534,7 @@ export class ClusterNode implements ClusterPort, Stage {
   }
 
   sendModule(
-    node: NodeIndex,
+    node: NodeIndex | { readonly link: LinkId },
     content: Omit<ModuleMessage, 'kind' | 'header'>,
     onAnyLink = false,
   ): void {

@@ -7,6 +7,8 @@ import type { NodeIndex } from '@slotmesh/topology';
 export interface CopiesPort extends Required<Pick<LocalFacts, 'awaitsOffsetOf' | 'yieldsTo'>> {
   /** See `CompleteFacts` of failover. */
   compareCopy(node: NodeIndex): number | null;
+  /** Whether a node of this shard is still loading a copy that may be better than this node's. */
+  awaitsLoadOf(node: NodeIndex): boolean;
   /** Whether a step-down may be for a better copy. */
   readonly isInDoubt: boolean;
   /** An operator wants the data of this node, whatever other nodes have. */

@@ -3,7 +3,7 @@
 //
 // Their messages travel as those of a module. Only nodes of this project get them.
 
-import type { ModuleMessage } from '@slotmesh/cluster-bus';
+import type { BusHeader, BusMessage, ModuleMessage } from '@slotmesh/cluster-bus';
 import type { OperatorCommand, OperatorOutcome, RoleEffect } from '@slotmesh/cluster-core';
 import { assert } from '@slotmesh/machine';
 import type { NodesConf } from '@slotmesh/nodes-conf';
@@ -22,6 +22,8 @@ export interface ClusterFeature {
 
   /** Takes a message after the rules have seen its header. `member` is the id of the sender, which has proven the link. */
   receive(member: string, type: number, payload: Uint8Array): void;
+  /** A PING has arrived. Its link may be unproven. */
+  pinged?(link: LinkId, header: BusHeader): void;
   /** Called at each beat, before the rules' tick. */
   tick(): void;
   /** A batch of the rules has been carried out, so the table may have changed. */
@@ -67,6 +69,13 @@ export class Features {
     }
     this.all.push(feature);
     return feature;
+  }
+
+  /** Takes a message after the rules have handled it. @internal */
+  observe(link: LinkId, message: BusMessage): void {
+    if (message.kind === 'module') this.receive(link, message);
+    else if (message.kind === 'ping')
+      for (const one of this.all) one.pinged?.(link, message.header);
   }
 
   /** Ignores the messages of other modules, and those on a link that their sender has not proven. */

@@ -29,6 +29,8 @@ import { firstShape, flagsOf, flagsText, joinList } from './settings.ts';
 
 /** A member that is in order visits this many addresses in a round, so that a name of a thousand nodes costs little. */
 const SAMPLE_SIZE = 3;
+const WITHOUT_TABLE =
+  ". It has no slots: stop it, move its folder away, and start it with an empty one. If the cluster lacks its keys, 'slotmesh import' reads them from that folder";
 
 function waiting(waitsFor: string): Round {
   return { kind: 'waiting', waitsFor };
@@ -159,19 +161,23 @@ export class Joining {
     this.rounds.run(lead(), { greeting }, () => this.rounds.end({ kind: 'acted' }));
   }
 
-  /** A primary that has lost its nodes.conf, but not its keys, looks like a cluster of its own. */
+  /** A node that has lost its nodes.conf, but not its keys, may have the last copy. So only an operator gives them up. */
   #judgeAdoption({ contacts, gaps }: Census): Round {
     const { topology } = this.#parts.cluster;
     this.mayAdopt = false;
     if (topology.size > 1 && topology.ownerOf(0) !== topology.self) return { kind: 'idle' };
+    const advice = this.#membership.isAlone ? WITHOUT_TABLE : '';
     const other = contacts.find(
       ({ id, kind }) => kind !== 'blank' && topology.find(id) === NO_NODE,
     );
     if (other !== undefined) {
       const name = addressText(other.address);
-      return waiting(`an operator: this node has data, and is not in the cluster of ${name}`);
+      return waiting(
+        `an operator: this node has data, and is not in the cluster of ${name}${advice}`,
+      );
     }
-    if (topology.ownerOf(0) !== topology.self) return waiting('an operator: this node has data');
+    if (topology.ownerOf(0) !== topology.self)
+      return waiting(`an operator: this node has data${advice}`);
     if (gaps.length > 0) return waiting(gaps[0]);
     this.mayAdopt = true;
     return { kind: 'idle' };

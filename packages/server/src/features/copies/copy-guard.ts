@@ -225,6 +225,15 @@ export class CopyGuard implements ClusterFeature {
     return !this.#isDurable || (offer !== undefined && this.#mayLead(offer));
   }
 
+  /** A node that has synchronized since its start waits for no load: a failover must not take minutes. */
+  awaitsLoadOf(node: NodeIndex): boolean {
+    const { topology, loads, durable } = this.#parts.cluster;
+    if (this.#standing !== 'loaded' || !loads?.isLoading(node)) return false;
+    if (topology.hasStatus(node, StatusBit.noFailover) && topology.isReplica(node)) return false;
+    const members = this.#isDurable ? durable?.machine.record?.members : undefined;
+    return members?.some((member) => member.node === topology.idOf(node)) ?? true;
+  }
+
   compareCopy(node: NodeIndex): number | null {
     const { topology } = this.#parts.cluster;
     if (!topology.isPrimary(topology.self)) return this.#positions.compare(node);

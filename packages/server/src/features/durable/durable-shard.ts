@@ -371,7 +371,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     const { record, holdsReplies, isDown, role } = this.machine;
     this.#identity.update(record !== null);
     if (record !== null) this.#identity.noteMembers(record.members);
-    cluster.followKeepers(record?.phase === 'on', this.machine.skipsVotes);
+    const awaitsLoad = !holdsReplies && this.#electionFacts.awaitsLoad;
+    cluster.followKeepers(record?.phase === 'on', this.machine.skipsVotes || awaitsLoad);
     if (role === 'leader') this.#identity.isRolledBack = false;
     if (record !== null) this.#protocol.update();
     this.moves.update();

@@ -1,15 +1,19 @@
 // What the keepers' election asks, answered from the bus, from replication and from the state of the files.
 
 import type { ElectionFacts } from '@slotmesh/durability';
-import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
+import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { DiskHealth } from './disk-health.ts';
 import type { DurableParts } from './parts.ts';
+
+/** Enough for a replica to reach its primary after its start. */
+const START_MS = 2000;
 
 export class ServerElectionFacts implements ElectionFacts {
   readonly #parts: DurableParts;
   readonly #disk: DiskHealth;
   /** The voters that have no link to this node, and since when. */
   readonly #unlinkedMs = new Map<string, number>();
+  #startedMs: number | null = null;
 
   constructor(parts: DurableParts, disk: DiskHealth) {
     this.#parts = parts;
@@ -19,6 +23,7 @@ export class ServerElectionFacts implements ElectionFacts {
   tick(): void {
     const { cluster, server } = this.#parts;
     const { topology } = cluster;
+    this.#startedMs ??= server.clocks.clusterNow();
     const former = new Map(this.#unlinkedMs);
     this.#unlinkedMs.clear();
     for (const node of topology.nodes()) {
@@ -79,7 +84,23 @@ export class ServerElectionFacts implements ElectionFacts {
   mayStand(): boolean {
     const { cluster, server } = this.#parts;
     const isWilling = !cluster.core.options.replicaNoFailover && !server.persistence.isEnding;
-    return isWilling && cluster.saveError === null && !cluster.isLoading;
+    return isWilling && cluster.saveError === null && !cluster.isLoading && !this.awaitsLoad;
+  }
+
+  /** After a power failure the members compare their copies when all have loaded. A winner before that would cost a better copy a snapshot. */
+  get awaitsLoad(): boolean {
+    const { topology, copies, durable } = this.#parts.cluster;
+    if (!copies?.isInDoubt) return false;
+    const members = durable?.machine.record?.members ?? [];
+    return members.some(({ node }) => copies.awaitsLoadOf(topology.find(node)));
+  }
+
+  hasJustStarted(): boolean {
+    const { cluster, server } = this.#parts;
+    const { topology } = cluster;
+    const primary = topology.primaryOf(topology.self);
+    if (primary !== NO_NODE && topology.hasStatus(primary, StatusBit.steppedDown)) return false;
+    return this.#startedMs === null || server.clocks.clusterNow() - this.#startedMs < START_MS;
   }
 
   isDiskFailing(): boolean {

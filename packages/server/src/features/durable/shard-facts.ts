@@ -9,6 +9,9 @@ import { KeeperBurdens } from './keeper-burdens.ts';
 import type { DurableParts } from './parts.ts';
 import { brokenSetting } from './settings.ts';
 
+/** A replica that works sends something every second. */
+const ADVANCED_MS = 1200;
+
 export class ShardFacts implements DurabilityFacts {
   /** Until the data are loaded this node is only a keeper. */
   isLoaded = false;
@@ -185,6 +188,20 @@ export class ShardFacts implements DurabilityFacts {
     if (node === NO_NODE || topology.isFail(node)) return true;
     // Without a majority of the voters no node is ever marked as failed.
     return topology.isPfail(node) && topology.census.reachableVoters < topology.census.majority;
+  }
+
+  isLoading(id: string): boolean {
+    const { topology, loads } = this.#parts.cluster;
+    return loads?.isLoading(topology.find(id)) ?? false;
+  }
+
+  isReplicaCatchingUp(): boolean {
+    const { replication, clocks } = this.#parts.server;
+    return replication.machine.hasReplicaAdvancedSince(clocks.clusterNow() - ADVANCED_MS);
+  }
+
+  isRolledBack(): boolean {
+    return this.#identity.isRolledBack && this.isPrimary();
   }
 
   isDisposable(): boolean {
