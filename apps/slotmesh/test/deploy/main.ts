@@ -12,7 +12,7 @@ import {
 import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
 import { unshareArguments } from '../runbooks/hosts.ts';
 
-const SCENE_MS_MAX = 900_000;
+const SCENE_MS_MAX = 1_800_000;
 const SCENES = [
   { name: 'default', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'restore', file: 'chart-scene.ts', programs: [HELM] },
@@ -25,6 +25,7 @@ const SCENES = [
   { name: 'statefulset', file: 'statefulset-scene.ts', programs: [HELM] },
   { name: 'adoption', file: 'adoption-scene.ts', programs: [] },
   { name: 'adoption-durable', file: 'adoption-scene.ts', programs: [] },
+  { name: 'real-size', file: 'real-size-scene.ts', programs: [] },
   { name: 'kubernetes', file: 'kubernetes/install-scene.ts', programs: [HELM, API_SERVER, ETCD] },
 ];
 

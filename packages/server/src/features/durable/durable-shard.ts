@@ -258,6 +258,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   receive(from: string, _type: number, payload: Uint8Array): void {
     const message = parseMessage(new TextDecoder().decode(payload));
+    // A primary that campaigns waits for the offers of its replicas.
+    if (message?.kind === 'ask' && from === this.#electionFacts.primary()) this.#protocol.hurry();
     if (message === null) this.#parts.log.verbose(`Bad message about durable writes from ${from}`);
     else this.#step({ kind: 'message', from, message });
   }
