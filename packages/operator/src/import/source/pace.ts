@@ -8,7 +8,15 @@ const BYTES_MAX = 256 * 1024;
 const BYTES_MIN = 8 * 1024;
 /** A reply is in the server's memory more than once, and its clients need room too. */
 const ROOM_SHARE = 1 / 8;
-/** A reply that takes this much longer than the quickest one shows a busy server. */
+/** Smaller calls would not relieve a busy server, and only add round trips. */
+const BUSY_BYTES = 64 * 1024;
+/** More show a cache that is always full. Fewer may come from the tool's own first connection. */
+const CACHE_EVICTIONS = 10_000;
+/** A cache never has room, and makes it by evicting. One large value may cost this share of its keys. */
+const CACHE_SHARE = 1 / 16;
+/** Of the newest reply in the usual time. */
+const NEWEST_WEIGHT = 1 / 8;
+/** A reply that takes this much longer than twice the usual time shows a busy server. Distance and steady load do not. */
 const SLOW_MS = 8;
 const PAUSE_MS_MAX = 100;
 
@@ -22,13 +30,25 @@ export function roomOf(info: Info): number {
   );
 }
 
+/** Whether a server evicts keys in its ordinary work. */
+export function hasEvictedMany(stats: Info): boolean {
+  return Number(stats.get('evicted_keys')) > CACHE_EVICTIONS;
+}
+
+function usableBytes(memory: Info, stats: Info): number {
+  const isCache = memory.get('maxmemory_policy') !== 'noeviction' && hasEvictedMany(stats);
+  if (!isCache) return roomOf(memory);
+  const evictable = Number(memory.get('maxmemory') ?? 0) * CACHE_SHARE;
+  return Math.max(roomOf(memory), evictable, BYTES_MAX / ROOM_SHARE);
+}
+
 export class Pace {
   #room: number;
-  #quickestMs = Number.POSITIVE_INFINITY;
-  #timelyBytes = BYTES_MIN;
+  #usualMs: number | null = null;
+  #timelyBytes = BUSY_BYTES;
 
   constructor(info: Info) {
-    this.#room = roomOf(info);
+    this.#room = usableBytes(info, info);
   }
 
   /** For the commands and replies of one call. */
@@ -46,13 +66,14 @@ export class Pace {
     return bytes <= Math.max(2 * BYTES_MIN, this.#room / 2);
   }
 
-  /** Takes the server's INFO MEMORY after a call, and returns how long to leave it alone. */
-  answered(info: Info, tookMs: number): number {
-    this.#room = roomOf(info);
-    this.#quickestMs = Math.min(this.#quickestMs, tookMs);
-    const busyMs = tookMs - this.#quickestMs;
+  /** Takes the server's INFO MEMORY and INFO STATS after a call, and returns how long to leave it alone. */
+  answered(memory: Info, stats: Info, tookMs: number): number {
+    this.#room = usableBytes(memory, stats);
+    this.#usualMs ??= tookMs;
+    const busyMs = tookMs - 2 * this.#usualMs;
+    this.#usualMs += (tookMs - this.#usualMs) * NEWEST_WEIGHT;
     const bytes = this.#timelyBytes * (busyMs > SLOW_MS ? 0.5 : 1.25);
-    this.#timelyBytes = Math.max(BYTES_MIN, Math.min(BYTES_MAX, bytes));
+    this.#timelyBytes = Math.max(BUSY_BYTES, Math.min(BYTES_MAX, bytes));
     return busyMs > SLOW_MS ? Math.min(busyMs, PAUSE_MS_MAX) : 0;
   }
 

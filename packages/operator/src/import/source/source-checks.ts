@@ -13,7 +13,7 @@ import { type Channel, nameOf } from '../servers.ts';
 import type { Shard, Target } from '../target.ts';
 import type { Task } from '../tasks.ts';
 import { READ_FENCE, requireFenceable, WITHOUT_FENCE } from './fence.ts';
-import { roomOf } from './pace.ts';
+import { hasEvictedMany, roomOf } from './pace.ts';
 import type { Source, SourcePrimary } from './source.ts';
 
 const SETTINGS = ['maxmemory-policy', 'notify-keyspace-events', 'appendonly'];
@@ -64,8 +64,6 @@ export function* requireSource(
 
 /** The tool's connections count for `maxmemory`. In Redis and Valkey, so does a histogram for each command that it is the first to use. */
 const TOOL_BYTES = { slotmesh: 64_000, other: 1_000_000 };
-/** More show a cache that is always full. Fewer may come from the tool's own first connection. */
-const CACHE_EVICTIONS = 10_000;
 
 /** The first replica also makes a server keep a backlog. Returns remarks. @throws ImportError */
 export function checkSourceRoom(primary: SourcePrimary): string[] {
@@ -76,8 +74,7 @@ export function checkSourceRoom(primary: SourcePrimary): string[] {
   const room = roomOf(info);
   if (!(room < bytes)) return [];
   const problem = `${nameOf(primary)} has room for ${megabytes(room)}, and an import needs ${megabytes(bytes)} there`;
-  if (Number(info.get('evicted_keys')) > CACHE_EVICTIONS)
-    return [`Warning: ${problem}. It will evict more keys.`];
+  if (hasEvictedMany(info)) return [`Warning: ${problem}. It will evict more keys.`];
   refuse(
     `${problem}. Raise its maxmemory${backlogBytes > 0 ? ', or lower its repl-backlog-size' : ''}`,
   );

@@ -55,18 +55,25 @@ export class PartReader {
   *ask(database: number, commands: readonly Command[]): Task<Reading> {
     this.#check();
     const greeting = this.#greeting;
-    const sent = [['SELECT', `${database}`], ['INFO', 'memory'], PLACE, ...commands, PLACE];
+    const sent = [
+      ['SELECT', `${database}`],
+      ['INFO', 'memory'],
+      ['INFO', 'stats'],
+      PLACE,
+      ...commands,
+      PLACE,
+    ];
     const startMs = yield* now();
     const received = yield* this.#channel.exchange(this.primary, [...greeting, ...sent]);
     const tookMs = (yield* now()) - startMs;
     if (received[0] instanceof ReplyError) this.#greeting = [];
     const replies = valuesOf(this.primary, sent, received.slice(greeting.length));
-    const [before, offset] = [replies[2], replies.at(-1)].map((one) =>
+    const [before, offset] = [replies[3], replies.at(-1)].map((one) =>
       this.follower.offsetIn(infoOf(one)),
     );
-    const pauseMs = this.pace.answered(infoOf(replies[1]), tookMs);
+    const pauseMs = this.pace.answered(infoOf(replies[1]), infoOf(replies[2]), tookMs);
     if (pauseMs > 0 && this.pauses) yield* sleep(pauseMs);
-    return { replies: replies.slice(3, -1), offset, isAtomic: before === offset };
+    return { replies: replies.slice(4, -1), offset, isAtomic: before === offset };
   }
 
   /** While `use` runs, the cluster has executed the stream exactly up to the reading. */
