@@ -44,7 +44,8 @@ export interface Location {
   readonly folderName: string | null;
 }
 
-function manifestsIn(folder: string): string[] {
+/** Their paths. */
+export function manifestsIn(folder: string): string[] {
   // Redis writes a new manifest under the prefix `temp-`.
   const isManifest = (name: string) => name.endsWith(MANIFEST) && !name.startsWith('temp-');
   return namesIn(folder)
@@ -53,7 +54,7 @@ function manifestsIn(folder: string): string[] {
 }
 
 /** None for a file, or for a folder such as lost+found. */
-function namesIn(folder: string): string[] {
+export function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder);
   } catch {

@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { crc32, type Manifest } from '@slotmesh/aof';
 import { ImportError, type ImportFile, type OpenFiles } from '@slotmesh/operator/internal';
 import { concatBytes } from '@slotmesh/resp/internal';
+import { type Omission, omissionOf } from '../aof-neighbours.ts';
 import { locate, Source, SourceError } from '../aof-source.ts';
 
 const BLOCK_BYTES = 256 * 1024;
@@ -19,6 +20,7 @@ class CheckedFiles implements OpenFiles {
   readonly name: string;
   readonly manifest: Manifest;
   readonly isSingle: boolean;
+  readonly omission: Omission | null;
   readonly #path: string;
   readonly #source: Source;
   /** Of each block of each file, from its first read. */
@@ -32,6 +34,7 @@ class CheckedFiles implements OpenFiles {
       throw new ImportError('REFUSED', `${shown} is no server and no file (ENOENT). ${SOURCES}`);
     }
     const location = guarded(() => locate(path), `. ${SOURCES}`);
+    this.omission = guarded(() => omissionOf(location));
     this.#source = guarded(() => new Source(location));
     this.manifest = this.#source.manifest;
     this.isSingle = location.isSingle;
@@ -65,7 +68,7 @@ class CheckedFiles implements OpenFiles {
   requireUnchanged(): void {
     const now = new CheckedFiles(this.#path);
     now.close();
-    if (now.name !== this.name) throw this.#changed();
+    if (now.name !== this.name || now.omission?.isCertain) throw this.#changed();
   }
 
   close(): void {

@@ -125,12 +125,36 @@ it('begins each file of a folder in database 0, and skips the history', async ()
     (await tool(importing(nodes[0], join(folder, name), '--dry-run'))).output;
   expect(await plan('')).toContain('x.3.incr.aof cannot be imported: the manifest lists it');
   expect(await plan('x.2.incr.aof')).toContain('has only the writes since a rewrite');
-  expect(await plan('x.2.base.rdb')).toContain('Warning: x.2.base.rdb lacks the writes');
+  expect(await plan('x.2.base.rdb')).toContain('x.2.base.rdb has only a part of the data');
   writeFileSync(join(folder, 'x.3.incr.aof'), resp('INCR a'));
   await run(join(folder, 'x.manifest'));
   expect(await get('a')).toBe('102');
   appendFileSync(join(folder, 'x.2.incr.aof'), '*1');
   expect(await plan('')).toContain('another file follows');
+});
+
+const partsWith = (base: string, later: string) => ({
+  'x.manifest': `file ${base} seq 2 type b\nfile x.2.incr.aof seq 2 type i\n`,
+  [base]: RDB,
+  'x.2.incr.aof': later,
+});
+
+it.each([
+  ['x.2.base.rdb', 1, 'only a part', partsWith('x.2.base.rdb', resp('DECRBY a 70'))],
+  ['x', 1, 'only a part', partsWith('x', resp('DECRBY a 70'))],
+  ['x.1.base.rdb', 1, 'only a part', { ...partsWith('x.2.base.rdb', ''), 'x.1.base.rdb': RDB }],
+  ['x.2.base.rdb', 0, 'lacks the writes', partsWith('x.2.base.rdb', '#TS:1\r\n')],
+  [
+    'renamed.rdb',
+    0,
+    'lacks the writes',
+    { 'renamed.rdb': RDB.replace('\xfe', '\xfa\x08aof-base\xc0\x01\xfe') },
+  ],
+  ['dump.rdb', 0, 'may be stale', { 'dump.rdb': RDB, 'appendonly.aof': resp('SET a 30') }],
+])('exits for the single file %s with %i, and says "%s"', async (name, code, said, files) => {
+  const result = await tool(importing(nodes[0], join(folderWith(files), name)));
+  expect(result).toEqual({ code, output: expect.stringContaining(said) });
+  expect(await get('a')).toBe(code === 0 ? '100' : 'null');
 });
 
 it('loads the function libraries that are left at the end', async () => {

@@ -1,7 +1,7 @@
 // `slotmesh aof check`: puts the report on a folder into words.
 
 import { checkFolder, type FileReport, type FolderReport } from '@slotmesh/aof';
-import { locate, PART, Source } from '@slotmesh/cluster/internal';
+import { locate, omissionOf, PART, Source } from '@slotmesh/cluster/internal';
 import { type CommandTable, isWord } from '@slotmesh/command-table';
 import { Config } from '@slotmesh/node';
 import { type Arguments, latin1 } from '@slotmesh/resp';
@@ -48,7 +48,9 @@ export function check(path: string, modules: readonly string[]): Outcome {
     ...spans.map(({ fromMs, toMs }) => `Restorable: ${timeText(fromMs)} to ${timeText(toMs)}`),
   ];
   if (spans.length === 0 && !isPart) lines.push('Restorable: no point in time.');
-  const json = { path: location.path, status, start, files: files.map(fileJson), spans };
+  const warning = omissionOf(location)?.text;
+  if (warning) lines.push(`WARNING: only this file was checked. ${warning}.`);
+  const json = { path: location.path, status, start, files: files.map(fileJson), spans, warning };
   return { exitCode: ExitCode[status], lines, json };
 }
 

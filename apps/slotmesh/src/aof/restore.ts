@@ -15,6 +15,7 @@ import {
   DEFAULT_STEM,
   type Location,
   locate,
+  omissionOf,
   PART,
   Source,
 } from '@slotmesh/cluster/internal';
@@ -28,6 +29,8 @@ export function restore(path: string, to: string, limit: Limit): Outcome {
   const location = locate(path);
   const dir = resolve(to);
   refuseWrongPlaces(location, dir);
+  const omission = omissionOf(location);
+  if (omission?.isCertain) throw new Failure(omission.text, ExitCode.usage);
   const source = new Source(location, DEFAULT_STEM);
   try {
     const nowMs = Date.now();
@@ -50,12 +53,22 @@ export function restore(path: string, to: string, limit: Limit): Outcome {
     const lines = [
       `Wrote ${join(dir, folderName)}.`,
       ...contentLines(plan),
+      ...(omission === null ? [] : [`WARNING: ${omission.text}.`]),
       'Keys whose expiry has passed expire at the start. For replicas and clusters see slotmesh aof --help.',
       `Start it as a primary: ${start.map(shellWord).join(' ')}`,
     ];
     const { timeMs, isWholeSecond, history, stop, damaged, copies } = plan;
     const damage = damaged && { name: damaged.name, ...damaged.problem };
-    const json = { dir, timeMs, isWholeSecond, history, stop, damage, copies };
+    const json = {
+      dir,
+      timeMs,
+      isWholeSecond,
+      history,
+      stop,
+      damage,
+      copies,
+      warning: omission?.text,
+    };
     return { exitCode: ExitCode.sound, lines, json };
   } finally {
     source.close();

@@ -271,3 +271,17 @@ test('the program has the command, and its exit code', async () => {
   const { code, stdout } = await new Program(directory, 'aof', 'check', 'old').ended;
   expect([code, stdout]).toEqual([1, expect.stringContaining('A start cuts 1 byte off')]);
 });
+
+test.each([
+  [`check ${FOLDER}/appendonly.aof`, 0, 'only this file was checked'],
+  [`restore ${FOLDER}/appendonly.aof --to new`, 2, 'only a part of the data'],
+  ['check old/appendonly.aof', 0, 'may be stale'],
+  ['restore old/appendonly.aof --to new', 0, 'may be stale'],
+])('aof %s names the later writes of a folder that was upgraded', async (line, code, words) => {
+  write(
+    MANIFEST,
+    'file appendonly.aof seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n',
+  );
+  for (const folder of ['old', FOLDER]) write(`${folder}/appendonly.aof`, resp('SET a old'));
+  expect(await aof(line)).toEqual(failure(code, words));
+});

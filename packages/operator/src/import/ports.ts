@@ -45,6 +45,8 @@ export interface OpenFiles extends AofFiles {
   /** A single file is listed as the base. */
   readonly manifest: Manifest;
   readonly isSingle: boolean;
+  /** The append-only files around a single file have further writes, or may have. */
+  readonly omission?: { readonly isCertain: boolean; readonly text: string } | null;
   /** @throws ImportError if the path leads to other content by now */
   requireUnchanged(): void;
   close(): void;

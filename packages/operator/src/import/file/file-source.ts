@@ -16,6 +16,9 @@ const EMPTY_RDB = 'REDIS0009\xff\0\0\0\0\0\0\0\0';
 /** `redis-cli --rdb -` leaves the mark that ends the transfer, and a shell may add a line end. */
 const TRAILER = /^([0-9a-f]{40})?\s*$/;
 const TRAILER_BYTES_MAX = 64;
+/** The auxiliary field `aof-base` with the value 1, which a renamed base still has among its first bytes. */
+const BASE_MARK = '\xfa\x08aof-base\xc0\x01';
+const HEAD_BYTES = 1024;
 
 export class FileSource {
   /** With a hash of the content, so that another file under the same name is another source. */
@@ -77,9 +80,15 @@ export class FileSource {
     if (/\.\d+\.incr\.aof$/.test(name)) {
       refuse(`${name} has only the writes since a rewrite. Give its folder in --from`);
     }
-    if (/\.\d+\.base\.(rdb|aof)$/.test(name)) {
+    const { omission } = this.#files;
+    if (omission?.isCertain) refuse(omission.text);
+    if (omission) this.warnings.push(`Warning: ${omission.text}.`);
+    if (
+      /\.\d+\.base\.(rdb|aof)$/.test(name) ||
+      (commandCount === 0 && this.#isMarkedAsBase(name))
+    ) {
       this.warnings.push(
-        `Warning: ${name} lacks the writes since the last rewrite. To import them too, give its folder in --from.`,
+        `Warning: ${name} lacks the writes since the last rewrite of its append-only file. To import them too, give its folder in --from.`,
       );
     }
     const isUnknown =
@@ -91,6 +100,13 @@ export class FileSource {
           : `${problem.message}. Is it compressed, or was it saved as text?`;
       refuse(`${name} is neither an RDB file nor an append-only file: ${cause}`);
     }
+  }
+
+  #isMarkedAsBase(name: string): boolean {
+    const chunks = this.#files.read(name, 0, Math.min(this.snapshotBytes, HEAD_BYTES));
+    return Array.from(chunks, (chunk) => latin1(chunk))
+      .join('')
+      .includes(BASE_MARK);
   }
 
   #judge(report: FileReport): void {
