@@ -249,6 +249,10 @@ export class Node {
   #announceReady(): void {
     const { log, port } = this;
     this.#writePidFile();
+    const durable = this.cluster?.durable?.fields() ?? [];
+    if (durable.some(([name, value]) => name === 'durable_mode' && value === 'off')) {
+      for (const warning of this.config.failoverWarnings()) log.warning(`Warning: ${warning}.`);
+    }
     if (port !== 0) log.notice('Ready to accept connections');
     const unixSocket = this.#path('unixsocket');
     if (unixSocket !== '') {

@@ -1,10 +1,11 @@
 // Presets and passwords on the command line.
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { ask, RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
-import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { testFolder, useFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { ROOT } from '../runbooks/files.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { endAll, Program } from '../support/program.ts';
 
@@ -105,4 +106,24 @@ it.each([
   expect((await start(`${line} --preset ${other}`).ended).stderr).toContain('was made without');
   await start(line).printed('The cluster is ready');
   expect(await Promise.any([0, 1, 2].map((i) => ask(port + i, 'MGET', 'a', 'b')))).toBe(values);
+});
+
+it.each([
+  ['--preset store --cluster-enabled yes', null, true],
+  ['--preset cache --cluster-enabled yes', null, true],
+  ['--preset store', null, false],
+  ['--preset store --join 127.0.0.1', null, false],
+  ['--preset store --cluster-enabled yes', 'store/0', false],
+  ['--preset store --cluster-enabled yes', 'store/1', false],
+])('%s with the durable folder %s warns of a failover: %s', async (flags, stored, warns) => {
+  const [[port, closed], dir] = [await freePorts(2), testFolder()];
+  if (stored !== null) {
+    cpSync(`${ROOT}scripts/test/released/0.6.0/${stored}`, dir, { recursive: true });
+    const table = readFileSync(`${dir}/nodes.conf`, 'utf8');
+    writeFileSync(`${dir}/nodes.conf`, table.replace(/:\d+@\d+/g, `:${closed}@${closed}`));
+  }
+  const server = start(`${flags} --dir ${dir} --bind 127.0.0.1 --port ${port}`);
+  await server.printed('Ready to accept connections');
+  expect(server.stdout.includes('a failover can lose acknowledged writes')).toBe(warns);
+  await server.end('SIGKILL');
 });

@@ -18,7 +18,7 @@ import { RenamedCommands } from './renamed-commands.ts';
 import { type Directive, DirectiveError, type FileContext } from './table/directive.ts';
 import { DIRECTIVES, findDirective } from './table/index.ts';
 import type { DirectiveName } from './table/names.ts';
-import { warningsOf } from './warnings.ts';
+import { failoverWarningsOf, warningsOf } from './warnings.ts';
 
 /** Carries a change out. Gives why that is not possible, or null. After a failure it is called again with the old values. */
 export type Apply = () => string | null;
@@ -133,6 +133,11 @@ export class Config {
   /** @internal */
   warnings(): string[] {
     return warningsOf(this);
+  }
+
+  /** @internal */
+  failoverWarnings(): string[] {
+    return failoverWarningsOf(this);
   }
 
   isOn(name: DirectiveName<'boolean'>): boolean {

@@ -6,7 +6,8 @@ import { DIRECTIVES } from './table/index.ts';
 const SECRET = /^(requirepass|masterauth|tls-.*-pass|.*-token)$/;
 
 export function printConfig(config: Config): string {
-  const lines = config.warnings().map((warning) => `# Warning: ${warning}.`);
+  const warnings = [...config.warnings(), ...config.failoverWarnings()];
+  const lines = warnings.map((warning) => `# Warning: ${warning}.`);
   for (const { name, kind, standard, used } of DIRECTIVES) {
     const value = config.text(name);
     if (value === standard && !config.isGiven(name) && !(name in config.presetDefaults)) continue;

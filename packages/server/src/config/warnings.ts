@@ -47,3 +47,13 @@ export function warningsOf(config: Settings): string[] {
       'slotmesh-memory-limit has no effect without --preset',
   ].filter((warning) => warning !== false);
 }
+
+/** For a node whose shard has no durable writes. Only the cluster's state shows that, so it is not among {@link warningsOf}. */
+export function failoverWarningsOf(config: Settings): string[] {
+  const preset = config.text('slotmesh-preset');
+  const isFormedByHand = config.isOn('cluster-enabled') && config.text('slotmesh-join') === '';
+  if (preset === 'none' || !isFormedByHand) return [];
+  return [
+    `--preset ${preset} turns on durable writes only with --join. Until they are on, a failover can lose acknowledged writes. Found the cluster with --join, or run \`slotmesh durable ADDRESS on\``,
+  ];
+}
