@@ -26,10 +26,15 @@ x-node: &node
   <<: *container
   # Without SLOTMESH_MEMORY there is no limit, and maxmemory is 1gb.
   mem_limit: ${SLOTMESH_MEMORY:-0}
+  # Only SLOTMESH_PRESET or SLOTMESH_MEMORY brings a preset, because its limits would surprise an installation without them.
   command: >-
     slotmesh-container start
     --slotmesh-join node1:6379,node2:6379,node3:6379
-    --slotmesh-preset ${SLOTMESH_PRESET:-store} --slotmesh-memory-limit ${SLOTMESH_MEMORY:-1792mb}
+    --slotmesh-preset ${SLOTMESH_PRESET:-none
+    --slotmesh-single-shard yes --slotmesh-shards 1 --slotmesh-replicas 2 --slotmesh-durable yes --slotmesh-durable-eviction yes
+    --appendonly yes --appendfsync always --cluster-node-timeout 3000 --repl-diskless-sync-delay 0
+    --slotmesh-memory-limit ${SLOTMESH_MEMORY:-0 --maxmemory 1gb} ${SLOTMESH_MEMORY:+--slotmesh-preset store}}
+    ${SLOTMESH_PRESET:+--slotmesh-memory-limit ${SLOTMESH_MEMORY:-1792mb}}
     --slotmesh-secret-file /run/secrets/bus --cluster-sync-users yes
     ${SLOTMESH_MAXMEMORY:+--slotmesh-memory-limit 0 --repl-backlog-size 64mb --maxmemory} ${SLOTMESH_MAXMEMORY:-}
   working_dir: /var/lib/slotmesh

@@ -73,7 +73,7 @@ const LONG = [
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/slotmesh/test/presets/settings.test.ts',
   'scripts/test/one-file.test.ts',
-  'apps/slotmesh/test/deploy/{alerts,chart}.test.ts',
+  'apps/slotmesh/test/deploy/{alerts,chart,systemd}.test.ts',
   'apps/proxy/test/{all-nodes,program,real-nodes,workers}.test.ts',
   'apps/proxy/test/applications/*.test.ts',
   'apps/proxy/test/sentinel/replies.test.ts',

@@ -6,7 +6,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { HELM } from '../../../../scripts/testing/deploy-tools.ts';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
-import { deployed, ROOT } from '../runbooks/files.ts';
+import { deployed, ROOT, read } from '../runbooks/files.ts';
 import { containerOf, find, render } from './manifests.ts';
 
 beforeEach(({ skip }) => needProgram(HELM.name, existsSync(HELM.command), skip));
@@ -103,6 +103,36 @@ it.each([
   [`preset=cache,${memory('1Gi')}`, 'maxmemory 512mb,appendonly no,maxmemory-policy allkeys-lru'],
 ])('with %s, a node has %s', (values, lines) => {
   expect(inImage(checksOf(values)[0]).split('\n')).toEqual(
+    expect.arrayContaining(lines.split(',')),
+  );
+});
+
+/** The node's command of compose.yaml. Compose expands variables as a shell does. */
+function composeWith(variables: string): string[] {
+  const [lines] = /slotmesh-container start\n( {4}.*\n)+/.exec(read('deploy/compose.yaml'))!;
+  return ['-c', `${variables}\nsh ${lines.replaceAll('\n', ' ')} --print-config`];
+}
+
+it.each([
+  ['the chart', '1gb', () => checksOf(RELEASED)[0]],
+  ['the chart', '64mb', () => checksOf(`${RELEASED},maxmemory=64mb`)[0]],
+  ['Compose', '1gb', () => composeWith('')],
+  ['Compose', '64mb', () => composeWith('SLOTMESH_MAXMEMORY=64mb')],
+])('the values of 0.5.0 bring no preset into %s with %s', (_, size, args) => {
+  const text = inImage(args());
+  expect(text.split('\n')).toEqual(
+    expect.arrayContaining([`maxmemory ${size}`, 'appendfsync always', 'slotmesh-durable yes']),
+  );
+  // A node whose lines a preset replaces has no file for CONFIG REWRITE.
+  expect(text).not.toMatch(/preset store|preset replaces|maxmemory-clients|min-replicas-to-write/);
+});
+
+it.each([
+  ['SLOTMESH_PRESET=store', 'maxmemory 1gb,min-replicas-to-write 1'],
+  ['SLOTMESH_MEMORY=1gb', 'maxmemory 512mb,min-replicas-to-write 1'],
+  ['SLOTMESH_PRESET=cache SLOTMESH_MEMORY=1gb', 'maxmemory 512mb,appendonly no'],
+])('with %s, a node of Compose has %s', (variables, lines) => {
+  expect(inImage(composeWith(variables)).split('\n')).toEqual(
     expect.arrayContaining(lines.split(',')),
   );
 });

@@ -21,6 +21,7 @@ interface Service {
 
 const network = new Network();
 const env: Record<string, string> = {
+  SLOTMESH_PRESET: 'store',
   SLOTMESH_PASSWORD: PASSWORD,
   SLOTMESH_SECRET: randomBytes(32).toString('hex'),
 };

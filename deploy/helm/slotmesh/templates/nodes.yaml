@@ -1,5 +1,15 @@
 {{- define "slotmesh.directives" -}}
-slotmesh-preset: {{ .Values.preset | default "store" }}
+{{- if .Values.preset }}
+slotmesh-preset: {{ .Values.preset }}
+{{- else }}
+# A store without the limits of a preset, which would surprise an installation that never asked for one.
+{{- $bytes := include "slotmesh.maxmemory" . | int64 | default 1073741824 }}
+appendonly: true
+slotmesh-durable-eviction: true
+repl-diskless-sync-delay: 0
+repl-backlog-size: {{ div $bytes 16 | min 67108864 | quote }}
+client-output-buffer-limit: replica {{ max $bytes 268435456 }} 0 0
+{{- end }}
 slotmesh-join: {{ include "slotmesh.seeds" . }}
 slotmesh-shards: $(SLOTMESH_SHARDS)
 slotmesh-replicas: $(SLOTMESH_REPLICAS)
@@ -7,15 +17,14 @@ slotmesh-single-shard: $(SLOTMESH_SINGLE_SHARD)
 {{- if not .Values.durable }}
 slotmesh-durable: false
 appendfsync: everysec
+{{- else if not .Values.preset }}
+slotmesh-durable: true
+appendfsync: always
 {{- end }}
 {{- with include "slotmesh.maxmemory" . }}
 maxmemory: {{ quote . }}
-{{- if and (not $.Values.preset) (or (eq . "0") (gt (int64 .) 1073741824)) }}
-# As in 0.5.0. The preset's larger backlog would take room from the keys.
-repl-backlog-size: 64mb
 {{- end }}
-{{- end }}
-{{- if or (not .Values.preset) (eq (int .Values.replicas) 0) }}
+{{- if eq (int .Values.replicas) 0 }}
 min-replicas-to-write: 0
 {{- end }}
 # Those of a single shard, so that its backup fits every shape.
