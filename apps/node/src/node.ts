@@ -128,6 +128,11 @@ export class Node {
     return this.#server.busPort;
   }
 
+  /** The node has stopped without saving its data, because `dir` was gone. @internal */
+  get hasLostFiles(): boolean {
+    return this.#server.hasLostFiles;
+  }
+
   /** The cluster as this node knows it; null where `cluster-enabled` is no. */
   get cluster(): Server['cluster'] {
     return this.#server.cluster;
@@ -141,9 +146,12 @@ export class Node {
     this.#stopping ??= new Promise<boolean>((resolve) => {
       this.#server.stop(request, (hasEnded) => {
         if (hasEnded) this.#removeFiles();
-        else this.#stopping = null;
         resolve(hasEnded);
       });
+    }).then((hasEnded) => {
+      // Not in the callback, which may run before the assignment.
+      if (!hasEnded) this.#stopping = null;
+      return hasEnded;
     });
     return this.#stopping;
   }

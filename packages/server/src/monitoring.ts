@@ -27,7 +27,8 @@ function serviceObstacle({ cluster, replication }: ServerParts): string | null {
   const joining = cluster?.automation?.notReadyReason;
   if (joining) return joining;
   if (cluster?.topology.clusterState === 'fail') return 'the cluster is down';
-  if (cluster?.durable?.isDown) return 'the writes of this shard cannot become durable';
+  if (cluster?.durable?.isDown && (cluster.durable.readablePosition ?? -1) < 0)
+    return 'the writes of this shard cannot become durable';
   if (cluster?.holdsLease === false) return 'this primary has no write lease';
   const isBehind = replication.role === 'replica' && (!replication.isLinkUp || replication.isTorn);
   return isBehind ? 'this replica is not in sync with its primary' : null;

@@ -492,6 +492,11 @@ export class Server implements ServerParts {
     else this.#cluster.departure.prepare(first, (mayEnd) => (mayEnd ? end() : prepared(false)));
   }
 
+  /** The server has stopped without its append-only file, because `dir` was gone. @internal */
+  get hasLostFiles(): boolean {
+    return this.#appendOnly.hasLostFiles;
+  }
+
   /** Ends the server as the death of its process would, as far as that is possible: nothing is saved, and connections break. */
   kill(done: () => void): void {
     this.state = 'stopping';

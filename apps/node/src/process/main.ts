@@ -127,7 +127,8 @@ async function start(commandLine: Start): Promise<void> {
         writeLog: write,
         showsLogo: showsLogo(nodeConfig),
         onListening,
-        onEnd: () => process.exit(0),
+        // SHUTDOWN may come before the start has ended.
+        onEnd: () => process.exit(node?.hasLostFiles ? 1 : 0),
         onRestart: (delayMs) => new NodeTime().after(delayMs, restart),
       });
       markStoreFolder(nodeConfig, log);
@@ -307,7 +308,7 @@ function endOrderly(node: Node, signal: Signal): void {
   );
   node.stop(request).then(
     (hasEnded) => {
-      if (hasEnded) process.exit(0);
+      if (hasEnded) process.exit(node.hasLostFiles ? 1 : 0);
       node.log.warning(
         `${signal} received but errors trying to shut down the server, check the logs for more information`,
       );

@@ -74,7 +74,7 @@ export class Admission {
       );
     }
     if (this.#availability.isRestricted) {
-      const refusal = stateRefusal(server, session, command) ?? busyRefusal(server, command);
+      const refusal = stateRefusal(server, session, command, args) ?? busyRefusal(server, command);
       if (refusal !== null) return refusal;
     }
     if ((session.isMonitor || session.isReplica) && (command.flags & KEYSPACE_FLAGS) !== 0) {

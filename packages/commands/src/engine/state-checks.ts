@@ -1,6 +1,7 @@
 // What the state of the server forbids: its role, the link to its primary, loading, failed writes to the disk, too few replicas.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import type { Arguments } from '@slotmesh/resp';
 import {
   BUSY_FUNCTION,
   BUSY_SCRIPT,
@@ -82,6 +83,7 @@ export function stateRefusal(
   server: ServerState,
   session: Session,
   command: Command,
+  args: Arguments,
 ): string | null {
   if (isStale(server) && lacks(session, command, CommandFlag.stale)) {
     return server.replication?.isTorn === true ? TORN_DATA : PRIMARY_DOWN;
@@ -97,7 +99,14 @@ export function stateRefusal(
   if (server.importState.isActive && command.keys.length > 0 && !session.isImportSource) {
     return IMPORTING;
   }
+  if (isConfirmedRead(server, command, args) && session.transaction === null) return null;
   return server.durableReplies?.refusal(command) ?? null;
+}
+
+/** A shard with durable writes and full disks still shows the keys that all its members have saved. */
+function isConfirmedRead(server: ServerState, command: Command, args: Arguments): boolean {
+  const position = server.durableReplies?.readablePosition ?? -1;
+  return position >= 0 && server.filePositions?.readsOnlyUpTo(position, command, args) === true;
 }
 
 /** While a script is paused, only what can end it may run, and what changes nothing but the client's own state. */

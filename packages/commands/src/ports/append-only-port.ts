@@ -16,6 +16,8 @@ export interface AppendOnlyFacts {
   readonly lastRewriteTookS: number;
   /** How long the running rewrite has taken. */
   readonly currentRewriteS: number;
+  /** The size of the base that is being written. @internal */
+  readonly rewrittenBytes?: number;
   readonly lastRewriteOk: boolean;
   /** Rewrites that have started. */
   readonly rewrites: number;

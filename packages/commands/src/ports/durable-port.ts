@@ -32,6 +32,8 @@ export interface DurablePort {
   readonly holdsReplies: boolean;
   /** Its replies cannot become safe for now, so commands on data are refused. */
   readonly isDown: boolean;
+  /** While it is down, a read may still run if its keys were last written up to this position of the append-only file. -1: none may. @internal */
+  readonly readablePosition?: number;
   /** It serves no client, and its copy may yet be compared with others, so it must not evict. @internal */
   readonly keepsKeys?: boolean;
   /** It has just become the primary, and its replies wait for `min-replicas-to-write` members, so writes need no refusal. @internal */

@@ -141,6 +141,9 @@ export function persistenceSection({ server, facts, nowMs }: InfoSource): InfoFi
 }
 
 function appendingFields(file: AppendOnlyFacts, delayedFsyncs: number): Fields {
+  const progress: Fields = file.rewrittenBytes
+    ? [['aof_rewrite_written_bytes', file.rewrittenBytes]]
+    : [];
   return [
     ['aof_current_size', file.sizeBytes],
     ['aof_base_size', file.baseSizeBytes],
@@ -149,6 +152,7 @@ function appendingFields(file: AppendOnlyFacts, delayedFsyncs: number): Fields {
     ['aof_pending_bio_fsync', file.pendingFsyncs],
     ['aof_delayed_fsync', delayedFsyncs],
     ['aof_last_load_commands_failed', file.failedInLoad],
+    ...progress,
   ];
 }
 

@@ -36,6 +36,10 @@ export class DurableReplies {
     return this.#port.expectsReplicas === true;
   }
 
+  get readablePosition(): number {
+    return this.#port.readablePosition ?? -1;
+  }
+
   get keepsKeys(): boolean {
     return this.#port.keepsKeys === true;
   }

@@ -137,6 +137,18 @@ export class FilePositions implements ReplicationFeed {
     if (this.holdsReads || (flags & CommandFlag.readonly) === 0) this.awaitAll(session);
   }
 
+  /** Whether the command only reads keys that it names, and none of them was written after `position`. */
+  readsOnlyUpTo(position: number, command: Command, args: Arguments): boolean {
+    if (!this.holdsReads || (command.flags & USES_DATA) !== CommandFlag.readonly) return false;
+    const found = this.#found;
+    if (this.#reads[command.id] !== Reads.namedKeys || !findKeys(command, args, found))
+      return false;
+    for (let i = 0; i < found.count; i++) {
+      if (this.#positions[bucketOf(args, found.positions[i])] > position) return false;
+    }
+    return this.#positions[ALL_KEYS] <= position;
+  }
+
   /** A command of a client has run, and has not written. */
   noteRead(session: Session, command: Command, args: Arguments): void {
     const reads = this.#reads[command.id];

@@ -22,6 +22,7 @@ import type { Duplicate } from '../../cluster/duplicate-watch.ts';
 import type { ClusterFeature } from '../../cluster/features.ts';
 import type { DataGuarantor, LoadedData } from '../../persistence/persistence.ts';
 import { StartError, unsavedTable } from '../../runtime/start-error.ts';
+import { ConfirmedReads } from './confirmed-reads.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
 import { DiskHealth } from './disk-health.ts';
 import { ServerElectionFacts } from './election-facts.ts';
@@ -59,6 +60,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   readonly messageTypes: readonly number[] = [MESSAGE_TYPE];
   machine: Durability;
   readonly waits: MemberWaits;
+  readonly reads: ConfirmedReads;
   readonly moves: SlotMoves;
   readonly disk: DiskHealth;
   /** As commands were last told. */
@@ -98,6 +100,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     this.#facts = new ShardFacts(parts, this.#identity, this.disk);
     this.#electionFacts = new ServerElectionFacts(parts, this.disk);
     this.machine = this.#newMachine(state.registers);
+    this.reads = new ConfirmedReads(parts, this);
     this.waits = new MemberWaits(parts, this);
     this.#protocol = new ReplicaProtocol(parts, this.#identity, this);
     this.#emptyShard = new EmptyShard(parts, this.#facts, this);
@@ -424,6 +427,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   get keepsKeys(): boolean {
     return this.isDown || this.#parts.cluster.core.withholdsData;
+  }
+
+  get readablePosition(): number {
+    return this.reads.position;
   }
 
   get safeOffset(): number {

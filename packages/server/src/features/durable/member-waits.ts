@@ -7,6 +7,7 @@ import type { Session } from '@slotmesh/commands';
 import { SyncedOffset } from '@slotmesh/replication';
 import { type HeldReplies, PositionWaits } from '../../replies/position-waits.ts';
 import type { ReplySource } from '../../replies/reply-barrier.ts';
+import type { ConfirmedReads } from './confirmed-reads.ts';
 import type { Acknowledges } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
 
@@ -19,6 +20,7 @@ export interface ShardProgress {
   readonly safeOffset: number;
   readonly isDown: boolean;
   readonly acknowledges: Acknowledges;
+  readonly reads: ConfirmedReads;
 }
 
 export class MemberWaits implements ReplySource {
@@ -62,7 +64,9 @@ export class MemberWaits implements ReplySource {
     session.awaitedOffset = 0;
     if (!this.#shard.holdsReplies) return 0;
     if (offset <= this.#releasedOffset || offset <= this.#safeOffset()) return 0;
-    this.#replies.hold(replies, offset, true);
+    const { isDown, reads } = this.#shard;
+    if (isDown && session.awaitedPosition <= reads.position) reads.hold(replies, offset);
+    else this.#replies.hold(replies, offset, true);
     return 1;
   }
 
@@ -96,6 +100,7 @@ export class MemberWaits implements ReplySource {
     this.#releasedOffset = Math.max(this.#releasedOffset, Math.min(safeOffset, offset));
     this.#replies.saved(safeOffset);
     this.#published.saved(safeOffset);
+    this.#shard.reads.advance();
   }
 
   /** A primary that stays a member over a crash has to have the stream on its own disk, like its replicas. */
@@ -104,8 +109,10 @@ export class MemberWaits implements ReplySource {
     if (acknowledges !== 'synced' || safeOffset < 0) return safeOffset;
     const { server, appendOnly } = this.#parts;
     // A file that ends inside a transaction has none of it.
-    if (!server.processor.availability.isBusy)
+    if (!server.processor.availability.isBusy) {
       this.#synced.update(appendOnly, server.replication.offset);
+      this.#shard.reads.noteSafe(Math.min(this.#synced.offset, safeOffset));
+    }
     return Math.min(safeOffset, this.#synced.offset);
   }
 
@@ -116,6 +123,7 @@ export class MemberWaits implements ReplySource {
     this.#synced.clear();
     this.#replies.saved(Number.POSITIVE_INFINITY);
     this.#published.saved(Number.POSITIVE_INFINITY);
+    this.#shard.reads.abandon();
   }
 
   /** Closes the connections that wait. An error would make their clients repeat a write that may survive. */
@@ -135,6 +143,7 @@ export class MemberWaits implements ReplySource {
     this.#synced.clear();
     this.#replies.failed();
     this.#published.failed();
+    this.#shard.reads.abandon();
     this.closedCount += clientCount - processor.clients.size;
   }
 }

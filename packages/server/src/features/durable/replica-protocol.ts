@@ -8,6 +8,7 @@ import type { Session } from '@slotmesh/commands';
 import type { Durability, DurabilityInput } from '@slotmesh/durability';
 import type { Membership } from '@slotmesh/replication';
 import { type Arguments, latin1 } from '@slotmesh/resp';
+import type { ConfirmedReads } from './confirmed-reads.ts';
 import type { DataIdentity } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
 import { brokenSetting } from './settings.ts';
@@ -26,6 +27,7 @@ function argumentText({ buffer, starts, ends }: Arguments, i: number): string {
 
 interface ProtocolOwner {
   readonly machine: Durability;
+  readonly reads: ConfirmedReads;
   acknowledged(input: DurabilityInput): void;
 }
 
@@ -126,6 +128,9 @@ export class ReplicaProtocol implements Membership {
     const found = CLAIM.exec(argumentText(args, args.count - 1));
     if (node === null || found === null) return;
     const member = { node, dataId: found[1] };
+    const { reads } = this.#owner;
+    if (reads.isListening)
+      reads.noteApplied(member, Number(found[2]), Number(argumentText(args, 2)));
     this.#owner.acknowledged({
       kind: 'ack',
       member,

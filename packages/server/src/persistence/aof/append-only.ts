@@ -45,6 +45,8 @@ export class AppendOnly implements AppendOnlyPort {
   readonly feed: WritePath;
   /** The replication history with which {@link finish} has closed the file. A promotion may still follow. */
   finalHistory: AofHistory | null = null;
+  /** {@link finish} has found `dir` deleted, so no file has the data. @internal */
+  hasLostFiles = false;
   readonly #parts: AppendOnlyParts;
   readonly #runner = new Runner();
   readonly #rules: RewriteRules;
@@ -504,11 +506,17 @@ export class AppendOnly implements AppendOnlyPort {
     );
   }
 
-  /** Tests often remove all of `dir` before they stop their server. That must not keep it running. */
+  /** Tests often remove all of `dir` before they stop their server. That keeps only a store running. */
   #canReplaceDeleted(): boolean {
-    const { host, config } = this.#parts;
+    const { host, config, log } = this.#parts;
     if (this.#folder === null || !this.#watch.findsDeletedNow(this.#folder)) return false;
-    return host.files.folders?.list(config.text('dir')) !== null;
+    const dir = config.text('dir');
+    if (host.files.folders?.list(dir) !== null) return true;
+    if (config.text('slotmesh-preset') === 'store')
+      throw new Error(`${dir} is gone. Create that folder again, and repeat the shutdown`);
+    log.warning(`${dir} is gone, so the data of this node are not saved.`);
+    this.hasLostFiles = true;
+    return false;
   }
 
   *#finishSteps(): Steps {
@@ -539,6 +547,7 @@ export class AppendOnly implements AppendOnlyPort {
       isRewriteScheduled: !isRewriting && (this.#isRewriteWanted || this.#lacksBase),
       lastRewriteTookS: lastTookS,
       currentRewriteS: isRewriting ? Math.floor(runningMs / 1000) : -1,
+      rewrittenBytes: this.#rewrite?.writtenBytes ?? 0,
       lastRewriteOk: failuresInRow === 0,
       rewrites: startedCount,
       consecutiveRewriteFailures: failuresInRow,

@@ -48,6 +48,10 @@ export class Rewrite {
     this.#parts = parts;
   }
 
+  get writtenBytes(): number {
+    return this.#base?.sizeBytes ?? 0;
+  }
+
   /** The steps end with an error at the next safe point. */
   cancel(): void {
     this.isCancelled = true;
