@@ -273,3 +273,37 @@ it.each([
   expect(commands.map(() => shown(client.next())).at(-1)).toMatch(/redirected too often/);
   expect(commands.map((command) => client.call(...command)).at(-1)).toEqual(reply);
 });
+
+describe('a lone node with all slots among the seeds', () => {
+  const settingsOf = (cluster: MemoryCluster) => ({
+    cluster: [2, 0, 1].map((index) => addressOf(cluster, index)),
+    retrySeconds: 2,
+  });
+
+  it('keeps a new proxy from choosing a cluster, until it is blank', () => {
+    const { cluster } = start({ primaries: 1, replicas: 2 });
+    rebuild(cluster, [2]);
+    cluster.advance(3000);
+    const client = new VirtualClient(
+      cluster,
+      cluster.startProxy({ settings: settingsOf(cluster) }),
+    );
+    expect(shown(client.call('GET', 'a'))).toContain('belong to different clusters');
+    wipe(cluster, 2);
+    cluster.advance(2000);
+    expect(client.call('GET', 'a')).toBe('old');
+  });
+
+  it('is not followed while the others are down', () => {
+    const { cluster } = start({ primaries: 1, replicas: 2 });
+    const client = new VirtualClient(
+      cluster,
+      cluster.startProxy({ settings: settingsOf(cluster) }),
+    );
+    expect(client.call('GET', 'a')).toBe('old');
+    for (const index of [0, 1]) cluster.nodes[index].kill();
+    rebuild(cluster, [2]);
+    cluster.advance(20_000);
+    expect(shown(client.call('GET', 'a'))).toMatch(/^-/);
+  });
+});

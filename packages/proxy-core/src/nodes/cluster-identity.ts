@@ -1,7 +1,7 @@
 // Tells the nodes of the proxy's cluster from those of another cluster, which may get the address of a dead member.
 //
 // A cluster has no name, so it is known by the ids of its nodes. A node belongs to it if it lists one of them, and its other ids are then
-// learned. So the nodes can be replaced one by one. The first node that answers decides which cluster it is.
+// learned. So the nodes can be replaced one by one. The seeds that answer first have to agree on which cluster it is.
 //
 // A node keeps its id when it is removed and reset, and can take it into another cluster. So one known id is not enough while other nodes
 // answer, unless it is that of a primary.
@@ -10,7 +10,8 @@
 // rebuilt or cannot be reached. The proxy takes the other cluster for its successor in two cases:
 //
 // - It answers at the addresses of all known nodes. The slot table lacks failed replicas, so nodes count for a while after they have left it.
-// - It answers at a seed after some seconds of silence, and was never seen while the proxy's cluster answered.
+// - It answers at a seed after some seconds of silence, and was never seen while the proxy's cluster answered. A lone node at one of
+//   several seeds does not count, because it may be a member that has lost its table.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import {
@@ -25,9 +26,10 @@ import type { HostNetwork } from '../runtime/host.ts';
 import { all, startTask, type Task } from '../runtime/task.ts';
 import type { Turn } from '../runtime/turn.ts';
 import { AskError, askNode, TIMED_OUT } from './ask-node.ts';
+import { FirstAnswers } from './first-answers.ts';
 import type { Greeting } from './greeting.ts';
 import { addressOf } from './members.ts';
-import { NO_SLOTS, OTHER_CLUSTER } from './node-problems.ts';
+import { NO_SLOTS, OTHER_CLUSTER, TWO_CLUSTERS } from './node-problems.ts';
 
 export const ANSWER_TIMEOUT_MS = 1_000;
 /** A connection waits for its check, so a slow node gets more time for that. */
@@ -70,8 +72,14 @@ export interface Answer {
   readonly isForeign: boolean;
 }
 
+interface Listing extends Omit<Answer, 'node' | 'isForeign'> {
+  readonly view: ClusterView;
+  readonly members: ReturnType<typeof readMemberList> | null;
+}
+
 export class ClusterIdentity {
   readonly #options: ClusterIdentityOptions;
+  readonly #firstAnswers: FirstAnswers;
   /** When each id was last listed. */
   readonly #ids: Map<string, number> = new Map();
   /** The nodes of the slot table by address, and when each was last in it. */
@@ -94,6 +102,7 @@ export class ClusterIdentity {
 
   constructor(options: ClusterIdentityOptions) {
     this.#options = options;
+    this.#firstAnswers = new FirstAnswers(options.turn.time);
   }
 
   get #nowMs(): number {
@@ -146,7 +155,7 @@ export class ClusterIdentity {
       startTask(this.#options.turn, this.#census());
   }
 
-  *#identify(node: NodeAddress, timeoutMs = ANSWER_TIMEOUT_MS): Task<Answer> {
+  *#ask(node: NodeAddress, timeoutMs: number): Task<Listing> {
     const { network, greeting } = this.#options;
     const subjects =
       this.#nowMs - this.#deniedMs < DENIAL_VALID_MS ? ['SLOTS'] : ['SLOTS', 'NODES'];
@@ -169,6 +178,20 @@ export class ClusterIdentity {
       [primary, ...replicas].map(({ id }) => id),
     );
     const ids = [...new Set([...serving, ...(members?.keys() ?? [])])].filter((id) => id !== '');
+    return { peer, reply, nodes, view, members, ids };
+  }
+
+  *#askFirst(node: NodeAddress, timeoutMs: number): Task<Listing> {
+    const listing = yield* this.#firstAnswers.collect(addressOf(node), this.#ask(node, timeoutMs));
+    const strangers = this.#ids.size === 0 ? this.#firstAnswers.strangersTo(listing.ids) : [];
+    if (strangers.length === 0) return listing;
+    throw new AskError(`${TWO_CLUSTERS}, and this node is not in that of ${strangers.join(', ')}`);
+  }
+
+  *#identify(node: NodeAddress, timeoutMs = ANSWER_TIMEOUT_MS): Task<Answer> {
+    const isFirst = this.#ids.size === 0 && this.#options.seeds.length > 1;
+    const asking = isFirst ? this.#askFirst(node, timeoutMs) : this.#ask(node, timeoutMs);
+    const { peer, reply, nodes, view, members, ids } = yield* asking;
     const isForeign =
       ids.length > 0 && (!this.#knowsAny(ids) || (members !== null && this.#hasLeft(ids)));
     const answer = { node, peer, reply, nodes, ids, isForeign };
@@ -249,7 +272,8 @@ export class ClusterIdentity {
       const addresses = new Set(ofOneCluster.map(({ node }) => addressOf(node)));
       const answersAt = (node: NodeAddress) => addresses.has(addressOf(node));
       if (known.length > 0 && known.every(answersAt)) return true;
-      return isGone && seeds.some(answersAt) && !ids.some((id) => this.#neighbours.has(id));
+      const isAtSeeds = ids.length > 1 ? seeds.some(answersAt) : seeds.every(answersAt);
+      return isGone && isAtSeeds && !ids.some((id) => this.#neighbours.has(id));
     });
     if (successor !== undefined) this.#follow(successor);
   }

@@ -16,6 +16,8 @@ interface Diagnosis {
 export const NO_SLOTS = 'knows no owner of any slot';
 /** The problem of a node that lists none of the known node ids. */
 export const OTHER_CLUSTER = 'belongs to another cluster';
+/** The problem of each seed while the seeds disagree, and the proxy has no cluster yet. */
+export const TWO_CLUSTERS = 'the addresses of --cluster belong to different clusters';
 
 const DIAGNOSES: readonly Diagnosis[] = (
   [
@@ -40,6 +42,7 @@ const DIAGNOSES: readonly Diagnosis[] = (
     [/WRONG_VERSION_NUMBER/, 'This port has no TLS', true],
     [/\b(ENOTFOUND|EAI_AGAIN)\b/, 'The host name does not resolve', false],
     [new RegExp(OTHER_CLUSTER), 'It lists no known node id, and gets no commands', false],
+    [new RegExp(TWO_CLUSTERS), 'Stop the wrong nodes, or leave them out', false],
     [new RegExp(NO_SLOTS), 'Create the cluster first', false],
   ] as const
 ).map(([pattern, advice, isLasting]) => ({ pattern, advice, isLasting }));
