@@ -81,17 +81,18 @@ async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
   const { command } = options;
   if (command.name === 'import') return importData(options, command, output);
   if (command.name === 'backup-series') return keepBackups(options, command, output);
-  return withTool(options, output, (tool) => {
+  return withTool(options, output, async (tool) => {
+    if (command.name === 'backup') await requireNoRestore(tool);
     if (command.name === 'check') return check(tool, command);
     return command.name === 'call' ? call(tool, command) : operate(tool, command);
   });
 }
 
-async function withTool(
+async function withTool<Result>(
   options: ToolOptions,
   output: ToolOutput,
-  use: (tool: Tool) => Promise<number>,
-): Promise<number> {
+  use: (tool: Tool) => Promise<Result>,
+): Promise<Result> {
   const { coordinator } = options;
   const runner = new TaskRunner(loginCommands(coordinator.credentials ?? {}), options.tls);
   const admin = new ClusterAdmin({
@@ -112,10 +113,10 @@ async function check(
   command: Extract<ToolCommand, { name: 'check' }>,
 ): Promise<number> {
   const nodes = await runner.run(admin.survey());
-  const findings: ToolFinding[] = checkHealth(nodes, command);
-  // A shard that is down would keep the question waiting.
-  const isServing = findings.every(({ severity }) => severity !== 'failure');
-  const restore = isServing ? await unfinishedRestore({ admin, runner }, nodes) : null;
+  const findings: ToolFinding[] = checkHealth(nodes, command).filter(
+    ({ code }) => !(command.ignoresPreset && code === 'PRESET_NOT_KEPT'),
+  );
+  const restore = await unfinishedRestore(runner, nodes);
   const health = healthReportOf(nodes, findings.concat(restore ?? []), command.isPlacementStrict);
   output.health(health);
   if (!options.isJson && nodes.some(({ report }) => report?.users === null)) {
@@ -180,17 +181,10 @@ async function keepBackups(
   output: ToolOutput,
 ): Promise<number> {
   const { series, schedule } = command;
-  // Each address is tried alone, because it may be that of a blank node.
-  const take = async (): Promise<number> => {
-    for (const seed of options.coordinator.seeds) {
-      const coordinator = { ...options.coordinator, seeds: [seed] };
-      const code = await withTool({ ...options, coordinator }, output, (tool) =>
-        addBackup(tool, command),
-      ).catch((error: unknown) => report(error, output));
-      if (code !== FAILED) return code;
-    }
-    return FAILED;
-  };
+  const take = (): Promise<number> =>
+    withTool(options, output, (tool) => addBackup(tool, command)).catch((error: unknown) =>
+      report(error, output),
+    );
   if (schedule === null || options.isDryRun) return take();
   await runSchedule(series, schedule, {
     take: async () => (await take()) === DONE,
@@ -199,11 +193,15 @@ async function keepBackups(
   return DONE;
 }
 
-async function addBackup(tool: Tool, { series, keep }: SeriesCommand): Promise<number> {
-  const { options, admin, runner, output } = tool;
-  const command = { name: 'backup', folder: series.unfinished } as const;
-  const restore = await unfinishedRestore(tool, await runner.run(admin.nodes()));
+async function requireNoRestore({ admin, runner }: Tool): Promise<void> {
+  const restore = await unfinishedRestore(runner, await runner.run(admin.nodes()));
   if (restore !== null) throw new AdminError('BAD_BACKUP', `${restore.message} ${restore.advice}`);
+}
+
+async function addBackup(tool: Tool, { series, keep }: SeriesCommand): Promise<number> {
+  const { options, output } = tool;
+  const command = { name: 'backup', folder: series.unfinished } as const;
+  await requireNoRestore(tool);
   if (options.isDryRun) return operate(tool, command);
   const takenAtMs = Date.now();
   const commit = () => series.commit({ takenAtMs, keep }, (text) => output.step(text));
@@ -220,7 +218,12 @@ async function importData(
   output: ToolOutput,
 ): Promise<number> {
   const { seeds, credentials, timeLimitMs = DELAY_MS_MAX } = options.coordinator;
-  const cluster = accessTo({ address: seeds[0], credentials, tls: options.tls });
+  const nodes =
+    seeds.length > 1
+      ? await withTool(options, output, ({ admin, runner }) => runner.run(admin.nodes()))
+      : [];
+  const address = nodes.find(({ report }) => report !== null)?.report?.address ?? seeds[0];
+  const cluster = accessTo({ address, credentials, tls: options.tls });
   const job = new Import(command, { time: TIME, cluster, output, uniqueId: randomUUID });
   const perform = <T>(task: Task<T>) =>
     new Promise<T>((done, failed) => job.run(task, done, failed));
@@ -266,7 +269,11 @@ async function confirm(isJson: boolean): Promise<boolean> {
     throw new UsageError('nobody can be asked here: add --yes or --dry-run');
   }
   const prompt = createInterface({ input: process.stdin, output: process.stdout });
-  const answer = await prompt.question('Continue? [y/N] ');
+  // Ctrl-C and Ctrl-D close the prompt without an answer.
+  const answer = await new Promise<string>((resolve) => {
+    prompt.once('close', () => resolve(''));
+    prompt.question('Continue? [y/N] ').then(resolve, () => resolve(''));
+  });
   prompt.close();
   return /^y(es)?$/i.test(answer.trim());
 }

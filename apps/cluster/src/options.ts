@@ -16,6 +16,7 @@ import type { AdminCommand, HealthOptions, NodeName } from '@slotmesh/operator';
 import type { ImportCommand } from '@slotmesh/operator/internal';
 import type { Login } from '@slotmesh/resp';
 import type { CoordinatorOptions } from '@slotmesh/slot-migration';
+import { splitAddresses } from './address-list.ts';
 import type { Schedule } from './backup-schedule.ts';
 import { BackupSeries } from './backup-series.ts';
 import { UsageError } from './errors.ts';
@@ -35,7 +36,11 @@ export type ToolCommand =
   | SeriesCommand
   | AdminCommand
   | ImportCommand
-  | ({ readonly name: 'check'; readonly isPlacementStrict: boolean } & HealthOptions)
+  | ({
+      readonly name: 'check';
+      readonly isPlacementStrict: boolean;
+      readonly ignoresPreset?: boolean;
+    } & HealthOptions)
   | {
       readonly name: 'call';
       readonly words: readonly string[];
@@ -60,6 +65,7 @@ const FLAGS = {
   durable: SWITCH,
   'single-shard': SWITCH,
   'ignore-hosts': SWITCH,
+  'ignore-preset': SWITCH,
   'strict-placement': SWITCH,
   keep: { type: 'string', multiple: true },
   discard: { type: 'string', multiple: true },
@@ -123,7 +129,7 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
     'check',
     {
       // Those of a migration have no effect, and stay accepted.
-      flags: ['replicas', 'ignore-hosts', 'strict-placement', ...MIGRATING],
+      flags: ['replicas', 'ignore-hosts', 'ignore-preset', 'strict-placement', ...MIGRATING],
       read: readCheck,
     },
   ],
@@ -239,7 +245,7 @@ export async function parseToolOptions(
     isJson: values.json ?? false,
     ...given('tls', createTlsClient(tls, addresses)),
     coordinator: {
-      seeds: form.addresses === 2 ? addresses.slice(0, 1) : addresses,
+      seeds: form.addresses === 2 ? addresses.slice(0, -1) : addresses,
       replaceKeys: values['replace-keys'] ?? false,
       ...given('credentials', credentialsOf(login)),
       ...given('keyByKey', values['key-by-key']),
@@ -295,9 +301,10 @@ function splitWords(name: string, form: CommandForm, words: readonly string[], v
     const isAddress = /^[a-z]+:\/\/|:\d{1,5}$/i.test(stray);
     throw new UsageError(`unknown argument ${isAddress ? withoutPassword(stray) : place}`);
   }
-  // A URL or the path of a socket may contain commas.
-  const isList = name === 'backup' && count === 1 && !/[/@]/.test(words[0]);
-  return { addressWords: isList ? words[0].split(',') : words.slice(0, count), operands };
+  if (addresses === 2 && (words.length < count || splitAddresses(words[count - 1]).length > 1)) {
+    throw new UsageError(`${name} needs ADDRESS and the address of the new node`);
+  }
+  return { addressWords: words.slice(0, count).flatMap(splitAddresses), operands };
 }
 
 function credentialsOf({ user, password }: Login) {
@@ -307,19 +314,26 @@ function credentialsOf({ user, password }: Login) {
 
 /** A cluster that is meant to have no replicas outlasts the loss of no host. */
 function readCheck({ values }: CommandLine): ToolCommand {
-  const replicas = replicasOf(values) ?? 1;
-  const hosts = replicas > 0 && !values['ignore-hosts'];
+  const replicas = replicasOf(values);
+  const hosts = replicas !== 0 && !values['ignore-hosts'];
   const isPlacementStrict = values['strict-placement'] === true;
   if (isPlacementStrict && !hosts) {
     throw new UsageError(
       '--strict-placement cannot be combined with --ignore-hosts or --replicas 0',
     );
   }
-  return { name: 'check', replicas, hosts, machines: true, isPlacementStrict };
+  return {
+    name: 'check',
+    ...given('replicas', replicas),
+    ...given('ignoresPreset', values['ignore-preset']),
+    hosts,
+    machines: true,
+    isPlacementStrict,
+  };
 }
 
 async function readAddNode({ values, addresses }: CommandLine): Promise<ToolCommand> {
-  const address = required(addresses[1], 'add-node needs ADDRESS and the address of the new node');
+  const address = addresses[addresses.length - 1];
   const named = values['replica-of'];
   const replicaOf = named === undefined ? null : await resolveNodeName(named);
   return { name: 'add-node', address, replicaOf: replicaOf ?? (values.replica ? 'any' : null) };
@@ -330,6 +344,8 @@ async function readFailover({ values, addresses, operands }: CommandLine): Promi
   if (from !== undefined && operands.length > 0) {
     throw new UsageError('failover takes either the replica to promote, or --from');
   }
+  if (addresses.length > 1)
+    required(from ?? operands[0], 'with a list of addresses, failover needs NODE or --from');
   return {
     name: 'failover',
     node: await resolveNodeName(from ?? operands[0] ?? formatAddress(addresses[0])),

@@ -1,17 +1,23 @@
 // A cluster whose restore was interrupted works, but has only a part of its data.
 
 import { keySlot } from '@slotmesh/crc16-slots';
-import type { ClusterAdmin, SurveyedNode } from '@slotmesh/operator';
+import { ClusterAdmin, type SurveyedNode } from '@slotmesh/operator';
 import { POSITION_KEY } from '@slotmesh/operator/internal';
 import type { ToolFinding } from './health-report.ts';
 import type { TaskRunner } from './task-runner.ts';
 
+/** A primary whose disk or replicas stall holds the reply back. */
+const REPLY_MS_MAX = 5000;
+
 /** Null if there is none, or if the owner of the key does not say. */
 export async function unfinishedRestore(
-  { admin, runner }: { readonly admin: ClusterAdmin; readonly runner: TaskRunner },
+  runner: TaskRunner,
   nodes: readonly SurveyedNode[],
 ): Promise<ToolFinding | null> {
-  const owners = nodes.filter(({ slots }) => slots.has(keySlot(POSITION_KEY)));
+  const admin = new ClusterAdmin({ seeds: [], timeLimitMs: REPLY_MS_MAX });
+  const owners = nodes.filter(
+    ({ slots, report }) => report?.stall === undefined && slots.has(keySlot(POSITION_KEY)),
+  );
   if (!(await runner.run(admin.call(owners, ['EXISTS', POSITION_KEY]))).includes(1)) return null;
   return {
     code: 'RESTORE_UNFINISHED',

@@ -19,7 +19,8 @@ const COMMANDS: readonly CommandHelp[] = [
     summary: 'Shows the primaries, what is wrong, and what to do about it.',
     example: '127.0.0.1:7000',
     options: `
-  --replicas N               how many replicas each primary should have (default 1)
+  --replicas N               how many replicas each primary should have (default 1, or the preset's)
+  --ignore-preset            no warning of settings that break the promise of the nodes' preset
   --ignore-hosts             no word of hosts, machines and zones whose loss would take a shard down
   --strict-placement         those are warnings, with exit code 4; by default they are only notes`,
   },
@@ -148,7 +149,7 @@ const COMMANDS: readonly CommandHelp[] = [
     example: '127.0.0.1:7000 ./backup',
     options: `
   --keep N                   adds a dated backup to DIRECTORY, reads it back, and keeps the
-                             newest N. ADDRESS may then be a list: db1:6379,db2:6379
+                             newest N
   --every TIME               keeps running, and takes one every 30m, 6h, 1d or the like
   --metrics-port PORT        serves the age of the newest one to Prometheus
   --bind IP                  the address of that port (127.0.0.1)`,
@@ -181,7 +182,7 @@ const COMMANDS: readonly CommandHelp[] = [
   },
 ];
 
-const ADDRESS = 'ADDRESS is host:port or the URL of any node.';
+const ADDRESS = 'ADDRESS is host:port or the URL of any node, or a list: db1:6379,db2:6379.';
 const NODE = 'NODE is an address, a host with one node, a node id or the beginning of one.';
 
 const MOVING_OPTIONS = `

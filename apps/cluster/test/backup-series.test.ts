@@ -93,7 +93,20 @@ it('writes nothing in a dry run, beside another run, or during a restore', async
   await servers[0].call('SET', 'slotmesh:restore', '{}');
   expect(await backUp()).toMatch(/^1: .*until its restore ends/);
   expect(await run('check', at(0))).toMatch(/^4: .*until its restore ends/s);
+  expect(await run('backup', at(0), folder)).toMatch(/^1: .*until its restore ends/);
+  await servers[0].call('CONFIG', 'SET', 'maxmemory', '1');
+  const whenFull = await run('check', at(0));
+  await servers[0].call('CONFIG', 'SET', 'maxmemory', '0');
+  expect(whenFull).toMatch(/^1: .*refuses writes.*until its restore ends/s);
   expect(readdirSync(folder)).toEqual([]);
+});
+
+it('takes a list of addresses, unless they belong to two clusters', async () => {
+  const list = `127.0.0.1:${await freePort()},${at(0)}`;
+  expect(await run('check', list, '--replicas=0')).toMatch(/^0: /);
+  expect(await run('failover', list)).toMatch(/^2: .*needs NODE/);
+  for (const [name, ...rest] of [['check'], ['call', 'PING'], ['backup', folder, '--keep=1']])
+    expect(await run(name, `${list},${at(1)}`, ...rest)).toMatch(/^1: .*2 different clusters/);
 });
 
 it('repeats a scheduled backup that has failed, which then restores into the same shape and into more shards', async () => {

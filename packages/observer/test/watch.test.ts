@@ -232,3 +232,19 @@ describe('an open slot', () => {
     );
   });
 });
+
+it('says that its addresses belong to two clusters, also if one answers late', () => {
+  const seeds = [1, 2].map((n) => ({ host: `10.0.0.${n}`, port: 6379 }));
+  const scene = new Scene({ primaries: 1 }, { seeds });
+  const stranger = scene.cluster.nodes[1];
+  scene.text(1, 'CLUSTER', 'RESET', 'HARD');
+  scene.cluster.advance(1000);
+  scene.text(1, 'CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
+  stranger.pause();
+  scene.observer.subscribe(() => undefined);
+  scene.cluster.advance(200);
+  stranger.resume();
+  expect(scene.watch().view.health.problem).toContain('2 different clusters');
+  stranger.kill();
+  scene.until(({ health }) => health.problem === null);
+});

@@ -15,6 +15,7 @@ import { type CreateRequest, create } from './admin/create.ts';
 import { type DurableRequest, switchDurable } from './admin/durable.ts';
 import { type FailoverRequest, failover } from './admin/failover.ts';
 import type { NodeName } from './admin/node-names.ts';
+import { requireOneCluster } from './admin/one-cluster.ts';
 import { removeNode } from './admin/remove-node.ts';
 import { fix, type MoveRequest, move, type RebalanceRequest, rebalance } from './admin/reshard.ts';
 import { type SingleShardRequest, switchSingleShard } from './admin/single-shard.ts';
@@ -66,10 +67,13 @@ const CALL_MS_MAX = 600_000;
 export class ClusterAdmin {
   readonly #run: Run;
   readonly #onStep: (text: string) => void;
+  /** The seeds may belong to several clusters. Only the first look uses them. */
+  #hasUncheckedSeeds: boolean;
 
   /** @throws PlanError `INVALID_NUMBER` for a wrong limit */
   constructor(options: AdminOptions) {
     this.#run = new Run(options);
+    this.#hasUncheckedSeeds = this.#run.cluster.seeds.length > 1;
     option.callback(options.onStep, 'onStep');
     this.#onStep = options.onStep || (() => undefined);
   }
@@ -78,6 +82,10 @@ export class ClusterAdmin {
   *plan(command: AdminCommand): ClusterTask<AdminPlan> {
     const run = this.#run;
     const of = (operation: Operation) => planOf(run, operation, this.#onStep);
+    if (this.#hasUncheckedSeeds && command.name !== 'create') {
+      yield* run.cluster.look();
+      this.#checkSeeds();
+    }
     switch (command.name) {
       case 'create':
         return of(yield* create(run, command));
@@ -120,12 +128,19 @@ export class ClusterAdmin {
   /** Reads what `checkHealth` needs. The views of the primaries have their keys in slots that may need a repair. */
   *survey(): ClusterTask<SurveyedNode[]> {
     const { cluster } = this.#run;
-    return yield* withKeyCounts(cluster, yield* survey(cluster));
+    return yield* withKeyCounts(cluster, yield* this.nodes());
   }
 
   /** The nodes of the cluster, without the costly counts of {@link survey}. */
-  nodes(): ClusterTask<SurveyedNode[]> {
-    return survey(this.#run.cluster);
+  *nodes(): ClusterTask<SurveyedNode[]> {
+    const nodes = yield* survey(this.#run.cluster);
+    this.#checkSeeds();
+    return nodes;
+  }
+
+  #checkSeeds(): void {
+    if (this.#hasUncheckedSeeds) requireOneCluster(this.#run.cluster);
+    this.#hasUncheckedSeeds = false;
   }
 
   /** Sends a command to each of the nodes, once and at the same time. Returns the replies in their order. */

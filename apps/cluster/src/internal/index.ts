@@ -1,5 +1,6 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { splitAddresses } from '../address-list.ts';
 export { omissionOf } from '../aof-neighbours.ts';
 export {
   DEFAULT_FOLDER,

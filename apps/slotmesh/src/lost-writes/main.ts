@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { AofError } from '@slotmesh/aof';
 import { OptionError, printable, withLoginAdvice } from '@slotmesh/connect';
+import { AdminError } from '@slotmesh/operator';
 import { MigrationError } from '@slotmesh/slot-migration';
 import { LIST_LIBRARIES, librariesOf } from '@slotmesh/slot-migration/internal';
 import { UsageError } from '../errors.ts';
@@ -140,7 +141,7 @@ function damaged({ node, name }: SavedFile, reason: string): NodeError {
 }
 
 function report(error: unknown): void {
-  if (error instanceof NodeError) complain(error.message);
+  if (error instanceof NodeError || error instanceof AdminError) complain(error.message);
   else if (error instanceof MigrationError) complain(withLoginAdvice(error.message));
   else throw error;
 }

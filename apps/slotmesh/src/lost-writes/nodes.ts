@@ -49,29 +49,34 @@ export interface Inventory {
 
 export class Nodes {
   readonly #connections: NodeConnections;
-  readonly #seed: Node;
+  readonly #seeds: Destination['addresses'];
 
-  constructor({ addresses: [address], login, tls }: Destination) {
+  constructor({ addresses, login, tls }: Destination) {
     const auth = loginCommands(login).at(0) ?? null;
-    this.#connections = new NodeConnections(auth, createTlsClient(tls, [address]));
-    this.#seed = { name: formatAddress(address), address };
+    this.#connections = new NodeConnections(auth, createTlsClient(tls, addresses));
+    this.#seeds = addresses;
   }
 
   close(): void {
     this.#connections.close();
   }
 
-  async inventory(): Promise<Inventory> {
-    const inventory: Inventory = { files: [], notes: [], problems: [] };
-    const seed = this.#seed;
+  /** Adds the files of a server without cluster mode. Returns false for a node of a cluster. */
+  async #addStandalone(inventory: Inventory, seed: Node): Promise<boolean> {
     const info = infoOf(await this.call(seed, ['INFO', 'default', 'slotmesh']));
     // A proxy passes for a standalone server in INFO. The survey recognizes it.
     const table = await this.#send(seed, ['CLUSTER', 'NODES'], TIMEOUT_MS);
-    if (info.get('cluster_enabled') !== '1' && table instanceof ReplyError) {
-      await this.#add(inventory, seed, info);
-      return inventory;
-    }
-    const nodes = await this.#connections.run(new ClusterAdmin({ seeds: [seed.address] }).nodes());
+    const isStandalone = info.get('cluster_enabled') !== '1' && table instanceof ReplyError;
+    if (isStandalone) await this.#add(inventory, seed, info);
+    return isStandalone;
+  }
+
+  async inventory(): Promise<Inventory> {
+    const inventory: Inventory = { files: [], notes: [], problems: [] };
+    const seeds = this.#seeds;
+    const first = { name: formatAddress(seeds[0]), address: seeds[0] };
+    if (seeds.length === 1 && (await this.#addStandalone(inventory, first))) return inventory;
+    const nodes = await this.#connections.run(new ClusterAdmin({ seeds }).nodes());
     for (const { id, primary, name, report, silence } of nodes) {
       if (report === null) {
         inventory.problems.push(`${name} may have more: ${silence}`);

@@ -1,5 +1,6 @@
 // The command line of `slotmesh lost-writes`.
 
+import { splitAddresses } from '@slotmesh/cluster/internal';
 import {
   CONNECTION_FLAGS,
   CONNECTION_HELP,
@@ -50,8 +51,8 @@ export function parseOptions(
 ): LostWritesOptions | null {
   const { values, positionals } = parseFlags(args, FLAGS);
   if (values.help) return null;
-  const destination = readDestination(values, positionals, environment);
-  if (destination.addresses.length !== 1) {
+  const destination = readDestination(values, positionals.flatMap(splitAddresses), environment);
+  if (destination.addresses.length === 0 || positionals.length > 1) {
     throw new OptionError('give the address of one node, such as 127.0.0.1:7000');
   }
   if (destination.login.database) {

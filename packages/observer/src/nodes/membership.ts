@@ -51,6 +51,11 @@ export class Membership {
     );
   }
 
+  /** The next survey begins with all addresses again. */
+  forget(): void {
+    this.#admin = null;
+  }
+
   *#surveyWith(admin: ClusterAdmin): ClusterTask<SurveyedNode[]> {
     const nodes = yield* admin.nodes();
     this.#admin = admin;

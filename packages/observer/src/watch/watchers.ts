@@ -24,6 +24,7 @@ export class Watchers {
   readonly #parts: WatcherParts;
   readonly #byAddress = new Map<string, NodeWatcher>();
   #members: readonly Member[] = [];
+  #hasFoundCluster = false;
 
   constructor(membership: Membership, parts: WatcherParts) {
     this.#membership = membership;
@@ -61,6 +62,9 @@ export class Watchers {
       this.#byAddress.delete(address);
     }
     const isComplete = [...this.#byAddress.values()].every((one) => one.failure !== NOT_ASKED_YET);
+    // A seed that has not answered yet may belong to another cluster.
+    this.#hasFoundCluster ||= isComplete && problem === null;
+    if (!this.#hasFoundCluster) this.#membership.forget();
     return { members: this.#members, problem, isComplete };
   }
 

@@ -11,11 +11,14 @@ import {
   awaitAgreement,
   awaitSync,
   introduction,
+  isInSync,
   isServing,
   meetings,
   mixWarnings,
 } from './agreement.ts';
 import { replicate, requireEmpty, requireNoOtherCluster } from './create.ts';
+import { stallsOf } from './durable.ts';
+import { recordOf } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
 import { findNode, type NodeName } from './node-names.ts';
@@ -109,7 +112,15 @@ function missingSteps(
   const primary = others.find(({ id }) => id === primaryId);
   if (primary === undefined) refuse('the primary of that shard does not answer');
   const role = node.primary === primary.id ? [] : [replicate(node, primary)];
-  return [...joining, role, awaitSync([node]), agreement];
+  return [...joining, role, awaitSync([node]), agreement, awaitMembership(node, primary)];
+}
+
+/** With durable writes, only a member can take over, and counts for `min-replicas-to-write`. */
+function awaitMembership(node: LiveNode, primary: LiveNode): Step[] {
+  const record = recordOf(node);
+  if (record?.role !== 'outsider' || record.cause === 'setting' || !isInSync(node)) return [];
+  const detail = stallsOf([primary, node], primary);
+  return [{ kind: 'wait', text: `Wait until ${node.name} is a member`, detail }];
 }
 
 /** A replica gets the libraries with its data. */

@@ -84,13 +84,16 @@ export function awaitSync(replicas: readonly LiveNode[]): Step[] {
   const behind = replicas.filter((node) => !isInSync(node));
   if (behind.length === 0) return [];
   const reason = behind[0].report.info.get('master_link_stall_reason');
-  const cause = reason ?? 'see its log, and check masterauth if the nodes have a password';
+  const cause =
+    reason ??
+    (isSyncing(behind[0])
+      ? 'its synchronization makes no progress'
+      : 'see its log, and check masterauth if the nodes have a password');
   return [
     {
       kind: 'wait',
       text: 'Wait until the replicas have the data',
       detail: `${behind[0].name} cannot follow its primary (${cause})`,
-      isProgressing: behind.some(isSyncing),
     },
   ];
 }

@@ -3,8 +3,9 @@
 import { type ClusterTask, openSlotsOf } from '@slotmesh/slot-migration';
 import { briefly, type ClusterAccess, errorOf, type Run } from '@slotmesh/slot-migration/internal';
 import { kindOf, PRIMARIES_FOR_FAILOVER } from './agreement.ts';
-import { durableStateOf, isDurable, KEEPER_COUNT } from './durable-state.ts';
+import { durableStateOf, isDurable, KEEPER_COUNT, recordOf } from './durable-state.ts';
 import { refuse } from './errors.ts';
+import { requireJoined } from './no-cluster.ts';
 import { listOf } from './node-names.ts';
 import { outageOf, shardsOf } from './shards.ts';
 import { callTo, independent, type Operation, type Stages, send } from './steps.ts';
@@ -35,6 +36,7 @@ export function* switchDurable({ cluster }: Run, mode: 'on' | 'off'): ClusterTas
   // Slots without an owner can only be given to a shard without the mode.
   const read = mode === 'on' ? surveyWhole : survey;
   const nodes = yield* read(cluster);
+  requireJoined(nodes);
   if (mode === 'on') {
     const switching = ownersOf(nodes).filter((primary) => !isDurable(primary));
     yield* requireFit(
@@ -186,4 +188,11 @@ export function stallsOf(nodes: readonly SurveyedNode[], primary: SurveyedNode):
     return stall ? `${name} says '${stall}'` : [];
   });
   return stalls.join('; ') || `see CLUSTER DURABLE STATUS at ${primary.name}`;
+}
+
+/** Whether durable writes keep this primary from answering. It reports that it is down only after a timeout. */
+export function withholdsReplies(primary: SurveyedNode): boolean {
+  const record = recordOf(primary);
+  if (record?.mode !== 'on') return record?.isDown ?? false;
+  return record.isDown || record.role !== 'leader' || record.cause === 'min-replicas';
 }

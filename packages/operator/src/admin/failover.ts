@@ -4,8 +4,10 @@ import type { ClusterTask } from '@slotmesh/slot-migration';
 import type { Run } from '@slotmesh/slot-migration/internal';
 import { awaitAgreement, awaitSync, isInSync, isServing, mayFollow } from './agreement.ts';
 import { copiesOf, mayBeBetter, sizeOf } from './copies.ts';
+import { stallsOf, withholdsReplies } from './durable.ts';
 import { isDurable, recordOf } from './durable-state.ts';
 import { refuse } from './errors.ts';
+import { requireJoined } from './no-cluster.ts';
 import { findNode, listOf, type NodeName } from './node-names.ts';
 import { harmOfPromotion, postponement, refuseFor } from './service-guards.ts';
 import { hasKeepers } from './shards.ts';
@@ -27,6 +29,7 @@ const REPEAT_MS = 6000;
 export function* failover({ cluster }: Run, request: FailoverRequest): ClusterTask<Operation> {
   const { becomes, mode } = request;
   const nodes = yield* survey(cluster);
+  requireJoined(nodes);
   const named = yield* findNode(cluster, nodes, request.node);
   const successor = becomes === 'primary' ? named : successorOf(named, nodes);
   if (!isLive(successor)) refuse(`${successor.name} does not answer: ${successor.silence}`);
@@ -153,5 +156,8 @@ function missingSteps(
     node.primary === null ? [] : [promotion(node, nodes, mode)],
     awaitAgreement(nodes, isUp ? [node] : []),
     awaitSync(followers),
+    node.primary === null && withholdsReplies(node)
+      ? [{ kind: 'wait', text: 'Wait until the shard serves', detail: stallsOf(nodes, node) }]
+      : [],
   ];
 }

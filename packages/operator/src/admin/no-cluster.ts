@@ -5,6 +5,7 @@ import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { ClusterView } from '@slotmesh/slot-migration';
 import { ownEntryOf } from '@slotmesh/slot-migration/internal';
 import { refuse } from './errors.ts';
+import { ownersOf, type SurveyedNode } from './survey.ts';
 
 /** The views of all nodes that answer show neither slots nor a second node. */
 export function knowNoCluster(views: readonly ClusterView[]): boolean {
@@ -27,4 +28,12 @@ export function refuseNoCluster(name: string): never {
   return refuse(
     `${name} is in no cluster, and would found a second one. Give the address of a node that still knows the cluster. For a new cluster, run 'create'`,
   );
+}
+
+/** A node that has not joined yet would report that there is nothing to do. @throws AdminError */
+export function requireJoined(nodes: readonly SurveyedNode[]): void {
+  if (ownersOf(nodes).length > 0) return;
+  const blank = nodes.filter(({ report }) => report?.info.get('join_state') === 'blank');
+  if (blank.length === 0) return;
+  refuse(`${blank[0].name} has not joined a cluster yet. Wait, or give the addresses of all nodes`);
 }

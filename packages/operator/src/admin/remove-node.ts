@@ -20,6 +20,7 @@ import { discarding } from './discarding.ts';
 import { isDurable, KEEPER_COUNT } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
+import { requireJoined } from './no-cluster.ts';
 import { findId, findNode, listOf, type NodeName } from './node-names.ts';
 import {
   harmOfRemoval,
@@ -45,6 +46,7 @@ import {
 export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
   const { cluster } = run;
   const nodes = yield* survey(cluster);
+  requireJoined(nodes);
   const found = yield* findId(cluster, nodes, name);
   const whenDone = `${name.text} is not in the cluster`;
   if (found !== null && !nodes.some(({ id }) => id === found)) {
@@ -61,7 +63,8 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
   if (!others.some((one) => isLive(one) && one.primary === null)) {
     refuse(`${node.name} is the last primary`);
   }
-  if (node.report !== null && cluster.seeds.includes(node.report.address)) {
+  const isSeed = (one: SurveyedNode) => isLive(one) && cluster.seeds.includes(one.report.address);
+  if (isSeed(node) && !others.some(isSeed)) {
     const other = addressText((others.find(isLive) as LiveNode).report.address);
     refuse(
       `${node.name} will forget the cluster. Give the address of another node first: ${other}`,

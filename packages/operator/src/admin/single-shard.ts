@@ -5,6 +5,7 @@ import type { ClusterTask } from '@slotmesh/slot-migration';
 import { count, type Run } from '@slotmesh/slot-migration/internal';
 import { newestRecord } from './cluster-record.ts';
 import { refuse } from './errors.ts';
+import { requireJoined } from './no-cluster.ts';
 import { listOf } from './node-names.ts';
 import { type Operation, type Stages, send } from './steps.ts';
 import {
@@ -65,6 +66,7 @@ export function* switchSingleShard(
   { mode }: SingleShardRequest,
 ): ClusterTask<Operation> {
   const nodes = yield* survey(cluster);
+  requireJoined(nodes);
   const isOn = mode === 'on';
   if (isOn) requireOneShard(nodes);
   const crossings = crossingsOf(nodes);

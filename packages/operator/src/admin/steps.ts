@@ -12,6 +12,7 @@ import {
   type Run,
 } from '@slotmesh/slot-migration/internal';
 import { AdminError } from './errors.ts';
+import { Patience } from './patience.ts';
 import type { LiveNode } from './survey.ts';
 import type { AdminTask } from './task.ts';
 
@@ -115,8 +116,7 @@ function* converge(
   run.start();
   /** When each step has run last, by its text. */
   const ranAtMs = new Map<string, number>();
-  /** The time since the last new step, without the time in which the nodes made progress. */
-  let stalledMs = 0;
+  const patience = new Patience(run);
   while (!run.isStopped()) {
     let sinceMs = cluster.nowMs;
     let problem: Error;
@@ -127,7 +127,7 @@ function* converge(
       for (const batch of batchesOf(stage)) {
         if (run.isStopped()) break;
         for (const { text } of batch.filter((step) => !ranAtMs.has(step.text))) {
-          stalledMs = 0;
+          patience.renew();
           ranAtMs.set(text, Number.NEGATIVE_INFINITY);
           onStep(text);
         }
@@ -141,9 +141,9 @@ function* converge(
       problem = error;
       run.meter.failed(error.message);
     }
-    if (stalledMs >= limits.patienceMs) throw problem;
-    yield* cluster.wait(pollDelayMs(isProgressing ? limits.patienceMs : stalledMs));
-    if (!isProgressing) stalledMs += cluster.nowMs - sinceMs;
+    if (patience.isOver) throw problem;
+    yield* cluster.wait(pollDelayMs(isProgressing ? limits.patienceMs : patience.waitedMs));
+    if (!isProgressing) yield* patience.spend(cluster.nowMs - sinceMs);
   }
   return run.result(false);
 }

@@ -116,8 +116,25 @@ export function isSingleShard({ report }: SurveyedNode): boolean {
 const SETTINGS = [
   ...['min-replicas-to-write', 'min-replicas-max-lag', 'cluster-replica-no-failover'],
   ...['maxmemory-policy', 'replica-read-only', 'replica-ignore-maxmemory', 'import-mode'],
-  ...['slotmesh-durable-eviction', 'slotmesh-disposable'],
+  ...['slotmesh-durable-eviction', 'slotmesh-disposable', 'slotmesh-preset'],
+  ...['appendonly', 'appendfsync', 'no-appendfsync-on-rewrite'],
 ];
+
+/** `store` or `cache`. Null if the node has no preset, or does not say. */
+export function presetOf({ report }: SurveyedNode): string | null {
+  const name = report?.settings?.get('slotmesh-preset') ?? 'none';
+  return name === 'none' ? null : name;
+}
+
+/** Whether the node runs with `--join`. */
+export function hasJoinList({ report }: SurveyedNode): boolean {
+  return report?.info.has('join_state') ?? false;
+}
+
+/** Whether the node is loading its files, or the snapshot of its primary. */
+export function isLoading({ report, silence }: SurveyedNode): boolean {
+  return report?.info.get('loading') === '1' || silence.startsWith('LOADING');
+}
 
 /** Whether the node has a part of the data of `slotmesh import`, and refuses clients until its cut-over. */
 export function isImporting({ report }: SurveyedNode): boolean {

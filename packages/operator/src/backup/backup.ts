@@ -8,18 +8,21 @@
 import { RdbError } from '@slotmesh/rdb';
 import { type ClusterTask, keyCountOf, NoReply, slotsToCount } from '@slotmesh/slot-migration';
 import { briefly, isFailure, ownEntryOf, type Run } from '@slotmesh/slot-migration/internal';
+import { recordOf } from '../admin/durable-state.ts';
 import { AdminError, refuse } from '../admin/errors.ts';
 import { listOf } from '../admin/node-names.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
 import {
   isImporting,
   isLive,
+  isLoading,
   type LiveNode,
   ownersOf,
   survey,
   surveyWhole,
 } from '../admin/survey.ts';
 import type { AdminTask, Download } from '../admin/task.ts';
+import { excessBytesOf } from './headroom.ts';
 import {
   type BackupFolder,
   MANIFEST_FILE,
@@ -98,7 +101,12 @@ class Backup {
       text: 'Check that no slot has moved meanwhile, and mark the backup as complete',
       run: () => this.#finish(primaries),
     };
-    return [unsettled.count > 0 ? [wait] : [], missing.length > 0 ? [download] : [], [finish]];
+    return [
+      unsettled.count > 0 ? [wait] : [],
+      awaitData(missing),
+      missing.length > 0 ? [download] : [],
+      [finish],
+    ];
   }
 
   #hasSnapshotOf(primary: LiveNode): boolean {
@@ -217,6 +225,15 @@ class Backup {
   }
 }
 
+/** The snapshot of such a primary would lack writes that other nodes have. */
+function awaitData(primaries: readonly LiveNode[]): Step[] {
+  const node = primaries.find((one) => isLoading(one) || recordOf(one)?.role === 'outsider');
+  if (node === undefined) return [];
+  const state = isLoading(node) ? 'is loading' : 'may lack acknowledged writes';
+  const detail = `${node.name} ${state}. 'check' says more`;
+  return [{ kind: 'wait', text: 'Wait until the primaries have their data', detail }];
+}
+
 const UNREADABLE: ReadonlySet<string> = new Set([
   'UNSUPPORTED_VERSION',
   'UNSUPPORTED_TYPE',
@@ -246,6 +263,7 @@ function describe({ id, name, slots, report: { view, info } }: LiveNode): ShardB
     configEpoch: ownEntryOf(view).configEpoch,
     slots,
     keys: keyCountOf(info),
+    ...(excessBytesOf(info) > 0 && { excessBytes: excessBytesOf(info) }),
     takenAtMs: Math.floor(Number(info.get('server_time_usec') ?? 0) / 1000),
   };
 }

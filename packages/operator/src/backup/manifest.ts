@@ -37,6 +37,8 @@ export interface ShardBackup {
   readonly keys: number;
   /** Unix time by the primary's clock, shortly before the snapshot. */
   readonly takenAtMs: number;
+  /** By how much the primary was above its `maxmemory`. Missing if it was not. */
+  readonly excessBytes?: number;
 }
 
 export interface Manifest {

@@ -28,9 +28,11 @@ import {
 } from '@slotmesh/slot-migration/internal';
 import { kindOf } from '../admin/agreement.ts';
 import { AdminError, refuse } from '../admin/errors.ts';
+import { surveyLoaded } from '../admin/loads.ts';
 import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import { expectedKeys } from './expected-keys.ts';
+import { Headroom, type MemoryLimit } from './headroom.ts';
 import { type KeyCommand, KeyCommands } from './key-commands.ts';
 import { type BackupFolder, MANIFEST_FILE, readManifest, type ShardBackup } from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
@@ -51,6 +53,7 @@ interface Position {
   /** The index of the current shard, and the number of its keys that are done. */
   readonly shard: number;
   readonly keys: number;
+  readonly limits?: readonly MemoryLimit[];
 }
 
 interface Backup {
@@ -64,6 +67,7 @@ interface Backup {
 export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation> {
   const { cluster, limits } = run;
   const backup = verifyBackup(folder);
+  yield* surveyLoaded(run);
   const nodes = (yield* surveyWhole(cluster)).filter(isLive);
   const primaries = ownersOf(nodes);
   const isResumed = (yield* readPosition(cluster, primaries))?.backup === backup.id;
@@ -77,12 +81,13 @@ export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation>
   yield* requireCapable(cluster, primaries, backup);
   const keys = backup.shards.reduce((sum, shard) => sum + shard.keys, 0);
   const libraries = librariesOf(backup).length;
+  const headroom = new Headroom(run, backup.shards);
   let isDone = false;
   const step: Step = {
     kind: 'work',
     text: `Write ${count(keys, 'key')} and ${count(libraries, 'function library', 'function libraries')} from ${folder.path} to ${count(primaries.length, 'primary', 'primaries')}`,
     *run() {
-      isDone = yield* retry(run, () => attempt(run, backup));
+      isDone = yield* retry(run, () => attemptWithRoom(run, backup, headroom));
     },
   };
   return {
@@ -169,8 +174,23 @@ function* requireCapable(
   }
 }
 
+function* attemptWithRoom(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boolean> {
+  for (;;) {
+    try {
+      const isDone = yield* attempt(run, backup, headroom);
+      if (!isDone) yield* headroom.lower();
+      return isDone;
+    } catch (error) {
+      const isFull = error instanceof MigrationError && error.code === 'TARGET_OUT_OF_MEMORY';
+      if (isFull && (yield* headroom.raise())) continue;
+      yield* headroom.lower();
+      throw error;
+    }
+  }
+}
+
 /** Returns false if it was stopped. */
-function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
+function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boolean> {
   const { cluster, meter } = run;
   const nodes = (yield* survey(cluster)).filter(isLive);
   const primaries = ownersOf(nodes);
@@ -183,7 +203,10 @@ function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
   const stored = yield* readPosition(cluster, primaries);
   const isResumed = stored?.backup === backup.id && stored.primaries === start.primaries;
   const position = isResumed ? stored : start;
-  const save = (next: Position) => write([onPositionKey('SET', JSON.stringify(next))]);
+  headroom.learn(nodes, stored?.limits);
+  const { limits } = headroom;
+  const save = (next: Position) =>
+    write([onPositionKey('SET', JSON.stringify({ ...next, limits }))]);
   yield* save(position);
   const loads = librariesOf(backup).map((code) => ['FUNCTION', 'LOAD', 'REPLACE', code]);
   for (const { id } of primaries) yield* cluster.command(id, loads);
@@ -228,8 +251,9 @@ function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
       refuse(`${problem}. Keep clients away, and restore again`);
     }
     run.note(`Starting over, because ${problem}.`);
-    return yield* attempt(run, backup);
+    return yield* attempt(run, backup, headroom);
   }
+  yield* headroom.lower();
   yield* write([onPositionKey('DEL')]);
   return true;
 }

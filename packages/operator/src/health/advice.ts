@@ -31,6 +31,10 @@ export const ADVICE = {
     "Start a replica, add one with 'add-node --replica-of NODE', or lower min-replicas-to-write.",
   shardWaiting: 'If this lasts, check those nodes, their disks and the network.',
   modesDiffer: "Run 'durable ADDRESS on' or 'durable ADDRESS off'.",
+  presetOverridden:
+    "Set it with 'call ADDRESS CONFIG SET', and in the flags or the file. If it is intended, give --ignore-preset.",
+  presetNotDurable:
+    "Run 'durable ADDRESS on', which needs three nodes. If it is intended, give --ignore-preset.",
   librariesDiffer: "Load it everywhere with 'call --only primaries FUNCTION LOAD REPLACE CODE'.",
   usersDiffer:
     "Set it everywhere with 'call ACL SETUSER NAME reset RULES', or turn cluster-sync-users on.",

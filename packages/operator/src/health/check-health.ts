@@ -6,7 +6,6 @@ import { planFix } from '@slotmesh/slot-migration';
 import { briefly, compareLibraries, count, groupSteps } from '@slotmesh/slot-migration/internal';
 import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';
 import { isDurable } from '../admin/durable-state.ts';
-import { knowNoCluster } from '../admin/no-cluster.ts';
 import { listOf } from '../admin/node-names.ts';
 import { lostSlotsOf, shardsOf } from '../admin/shards.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
@@ -14,23 +13,23 @@ import { ADVICE, about } from './advice.ts';
 import { automationFindings } from './automation-health.ts';
 import { durableFindings } from './durable-health.ts';
 import { differentExtensions } from './extension-health.ts';
-import type { Finding, FindingCode } from './finding.ts';
+import type { Finding } from './finding.ts';
+import { withFittingAdvice } from './fitting-advice.ts';
 import { importFindings } from './import-health.ts';
 import { mayHaveReplicas, nodeFindings } from './node-health.ts';
 import { placeFindings } from './place-health.ts';
+import { presetFindings, promisedReplicas } from './preset-health.ts';
 import { differentUsers } from './user-health.ts';
 
 /** What counts as healthy. */
 export interface HealthOptions {
-  /** The working replicas that each shard should have. 1 by default. */
+  /** The working replicas that each shard should have. By default 1, or the wanted number of a preset with `--join`. */
   readonly replicas?: number;
   /** Also warns of each host and zone whose loss would take a shard down. False by default. */
   readonly hosts?: boolean;
   /** With `hosts`: also of each machine that nodes name with `cluster-announce-machine`. False by default. */
   readonly machines?: boolean;
 }
-
-const SLOTLESS: ReadonlySet<FindingCode> = new Set(['CLUSTER_DOWN', 'SLOTS_NEED_REPAIR']);
 
 /** The findings about the nodes of `ClusterAdmin.survey`, failures first. Empty if the cluster is in order. */
 export function checkHealth(
@@ -41,6 +40,7 @@ export function checkHealth(
   option.flag(options.hosts, 'hosts');
   option.flag(options.machines, 'machines');
   const live = nodes.filter(isLive);
+  const replicas = options.replicas ?? Math.max(1, promisedReplicas(nodes) ?? 1);
   const findings = [
     ...nodes.filter((node) => !isLive(node)).map((node) => silentNode(node, nodes)),
     ...clusterDown(live),
@@ -48,7 +48,8 @@ export function checkHealth(
     ...durableFindings(nodes),
     ...cutOffNodes(live),
     ...differentViews(nodes),
-    ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, options.replicas ?? 1)),
+    ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, replicas)),
+    ...presetFindings(nodes),
     ...(options.hosts ? placeFindings(nodes, options.machines ?? false) : []),
     ...differentLibraries(ownersOf(live)),
     ...differentUsers(live),
@@ -60,11 +61,7 @@ export function checkHealth(
   ];
   const isFailure = ({ severity }: Finding) => Number(severity === 'failure');
   findings.sort((a, b) => isFailure(b) - isFailure(a));
-  if (!knowNoCluster(live.map(({ report }) => report.view))) return findings;
-  // Any repair would found a second cluster.
-  return findings.map((one) =>
-    SLOTLESS.has(one.code) ? { ...one, advice: ADVICE.noCluster } : one,
-  );
+  return withFittingAdvice(findings, nodes);
 }
 
 function silentNode(node: SurveyedNode, nodes: readonly SurveyedNode[]): Finding {

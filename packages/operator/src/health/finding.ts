@@ -29,6 +29,8 @@ export type FindingCode =
   | 'DURABLE_REPLICA_OUTSIDE'
   /** Only some shards have durable writes. */
   | 'DURABLE_MODES_DIFFER'
+  /** A directive, or the lack of durable writes, breaks what the cluster's preset promises. */
+  | 'PRESET_NOT_KEPT'
   /** A primary lacks a function library, or has other code for it. */
   | 'LIBRARIES_DIFFER'
   /** A node lacks a user, has one that most nodes lack, or has other rules or passwords for it. */

@@ -2,7 +2,7 @@
 
 import { holdsOtherData, isInSync, isSyncing } from '../admin/agreement.ts';
 import { recordOf } from '../admin/durable-state.ts';
-import { isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
+import { isLive, isLoading, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
 import { ADVICE } from './advice.ts';
 import type { Finding } from './finding.ts';
 
@@ -37,6 +37,10 @@ function replication(
     const message = `${subject} has the data of a node outside of its shard.`;
     const advice = ADVICE.replicaForeign;
     return [{ code: 'REPLICA_OF_OTHER_DATA', severity: 'failure', message, advice }];
+  }
+  if (isLoading(replica) && replica.report.info.get('master_sync_in_progress') !== '1') {
+    const message = `${subject} is loading its files.`;
+    return [{ code: 'REPLICA_NOT_IN_SYNC', severity: 'warning', message, advice: 'Wait.' }];
   }
   // A primary that does not answer, or does not lead, has a finding of its own.
   if (!isLive(primary) || !mayHaveReplicas(primary)) return [];

@@ -4,10 +4,17 @@
 import type { ClusterTask } from '@slotmesh/slot-migration';
 import type { Run } from '@slotmesh/slot-migration/internal';
 import { awaitAgreement, isServing } from '../admin/agreement.ts';
-import { stallsOf } from '../admin/durable.ts';
+import { hasSteward } from '../admin/cluster-record.ts';
+import { stallsOf, withholdsReplies } from '../admin/durable.ts';
 import { durableStateOf, recordOf } from '../admin/durable-state.ts';
 import { refuse } from '../admin/errors.ts';
-import { haveLostTable, knowNoCluster, refuseNoCluster } from '../admin/no-cluster.ts';
+import { surveyLoaded } from '../admin/loads.ts';
+import {
+  haveLostTable,
+  knowNoCluster,
+  refuseNoCluster,
+  requireJoined,
+} from '../admin/no-cluster.ts';
 import { findNode, listOf, type NodeName } from '../admin/node-names.ts';
 import {
   hasFailingDisk,
@@ -19,7 +26,15 @@ import {
   shardsOf,
 } from '../admin/shards.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
-import { isLive, ownersOf, type SurveyedNode, survey } from '../admin/survey.ts';
+import {
+  hasJoinList,
+  isLive,
+  type LiveNode,
+  ownersOf,
+  replicasMinOf,
+  type SurveyedNode,
+  survey,
+} from '../admin/survey.ts';
 import { lossLines, lossOf, lossStages } from './lost-slots.ts';
 import { planRescue, rescueSteps } from './rescue.ts';
 
@@ -38,7 +53,8 @@ export function* recover(
   isOnlyKept = false,
 ): ClusterTask<Operation> {
   const { cluster } = run;
-  const nodes = yield* survey(cluster);
+  const nodes = yield* surveyLoaded(run);
+  requireJoined(nodes);
   const views = nodes.filter(isLive).map(({ report }) => report.view);
   // Without any answer all slots would look lost.
   if (views.length === 0) refuse(`${nodes[0].name} does not answer: ${nodes[0].silence}`);
@@ -62,7 +78,12 @@ export function* recover(
     .map((shard) => planRescue(shard, nodes, kept, discarded));
   const loss = isOnlyKept ? null : lossOf(nodes);
   const isIdle = rescues.length === 0 && loss === null;
-  if (isIdle && !isOnlyKept) requireNoStall(nodes);
+  /** The primaries that have to serve in the end. */
+  const dueIn = (now: readonly SurveyedNode[]): LiveNode[] =>
+    ownersOf(now)
+      .filter(isLive)
+      .filter(({ id }) => !isOnlyKept || kept.includes(id));
+  if (isIdle) requireNoStall(dueIn(nodes), nodes);
   const missingSteps = (now: readonly SurveyedNode[]): Stages => {
     const steps = rescues.map((rescue) => rescueSteps(rescue, now));
     const givenUp = (loss && lossOf(now)?.nodes) ?? [];
@@ -73,22 +94,23 @@ export function* recover(
       steps.flatMap(({ acceptance }) => acceptance),
       steps.flatMap(({ promotion }) => promotion),
       ...(loss === null ? [] : lossStages(run, loss.slots, now)),
-      [...steps.flatMap(({ service }) => service), ...(isOnlyKept ? [] : awaitCommands(now))].slice(
-        0,
-        1,
-      ),
+      [...steps.flatMap(({ service }) => service), ...awaitCommands(dueIn(now), now)].slice(0, 1),
       awaitAgreement(now, isOnlyKept ? [] : owners),
     ];
   };
   const isUp =
     isIdle &&
     (isOnlyKept ||
-      (ownersOf(nodes).filter(isLive).every(isServing) && awaitCommands(nodes).length === 0));
+      (ownersOf(nodes).filter(isLive).every(isServing) &&
+        awaitCommands(dueIn(nodes), nodes).length === 0));
   return {
     preamble: [...rescues.flatMap(({ lines }) => lines), ...(loss === null ? [] : lossLines(loss))],
     stages: isUp ? [] : missingSteps(nodes),
     *replan() {
-      return missingSteps(yield* survey(cluster));
+      const now = yield* survey(cluster);
+      const stages = missingSteps(now);
+      if (stages.flat().length === 0) requireNoStall(dueIn(now), now);
+      return stages;
     },
     remarks: loss?.slots.count
       ? ["Afterwards 'add-node' and 'rebalance' even out the shards."]
@@ -113,23 +135,34 @@ function lacksOnlyDisk({ primary, nodes }: SurveyedShard, all: readonly Surveyed
   return !nodes.some((one) => recordOf(one)?.role === 'member' && !hasFailingDisk(one));
 }
 
-/** A new primary does not help a shard that lacks replicas or a working disk. */
-function needsRepair(node: SurveyedNode): boolean {
-  const cause = recordOf(node)?.cause;
-  return cause === 'min-replicas' || cause === 'disk';
+/** A new primary does not help a shard that lacks a working disk, or nodes that could be its replicas. */
+function needsRepair(node: LiveNode, all: readonly SurveyedNode[]): boolean {
+  const record = recordOf(node);
+  if (record?.cause === 'disk') return record.isDown;
+  const isSpare = (one: LiveNode): boolean =>
+    hasSteward(all) && hasJoinList(one) && one.primary === null && one.slots.count === 0;
+  const candidates = all.filter(isLive).filter((one) => one.primary === node.id || isSpare(one));
+  return record?.cause === 'min-replicas' && candidates.length < replicasMinOf(node);
 }
 
 /** A leader refuses commands until its members have confirmed its stream. */
-function awaitCommands(nodes: readonly SurveyedNode[]): Step[] {
-  const down = ownersOf(nodes).find((node) => recordOf(node)?.isDown && !needsRepair(node));
+function awaitCommands(primaries: readonly LiveNode[], all: readonly SurveyedNode[]): Step[] {
+  const down = primaries.find((node) => withholdsReplies(node) && !needsRepair(node, all));
   if (down === undefined) return [];
-  return [{ kind: 'wait', text: 'Wait until the shards serve', detail: stallsOf(nodes, down) }];
+  return [{ kind: 'wait', text: 'Wait until the shards serve', detail: stallsOf(all, down) }];
 }
 
-function requireNoStall(nodes: readonly SurveyedNode[]): void {
-  for (const { name, report } of ownersOf(nodes).filter(isLive).filter(needsRepair)) {
-    const state = durableStateOf(report.info, nodes);
-    if (!state?.isDown) continue;
-    refuse(`${name} has its data, and refuses commands. ${state.stall}. 'check' says what to do`);
-  }
+function requireNoStall(primaries: readonly LiveNode[], all: readonly SurveyedNode[]): void {
+  const node = primaries.find((one) => needsRepair(one, all));
+  if (node === undefined) return;
+  const { name, report } = node;
+  const addition = hasJoinList(node)
+    ? 'Start another node with --join, if need be with an empty folder'
+    : "Start a replica, or add one with 'add-node'";
+  const advice =
+    recordOf(node)?.cause === 'disk'
+      ? "'check' says what to do"
+      : `${addition}: the shard then serves by itself. To serve with fewer copies, lower min-replicas-to-write with CONFIG SET`;
+  const stall = durableStateOf(report.info, all)?.stall;
+  refuse(`${name} has its data, and refuses commands. ${stall}. ${advice}`);
 }

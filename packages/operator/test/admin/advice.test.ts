@@ -342,6 +342,24 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.operate({ name: 'durable', mode: 'on' });
     },
   },
+  presetOverridden: {
+    code: 'PRESET_NOT_KEPT',
+    *scene() {
+      const site = joined(1, 2, { 'slotmesh-preset': 'store' });
+      site.call(1, 'CONFIG', 'SET', 'appendonly', 'no');
+      yield site;
+      site.call(1, 'CONFIG', 'SET', 'appendonly', 'yes');
+    },
+  },
+  presetNotDurable: {
+    code: 'PRESET_NOT_KEPT',
+    *scene() {
+      const site = Site.formed(1, 2, { 'slotmesh-preset': 'store' });
+      yield site;
+      site.operate({ name: 'durable', mode: 'on' });
+      for (const node of [0, 1, 2]) site.call(node, 'CONFIG', 'SET', 'min-replicas-to-write', '1');
+    },
+  },
   librariesDiffer: {
     code: 'LIBRARIES_DIFFER',
     replicas: 0,

@@ -87,7 +87,10 @@ export class ClusterAccess {
       const replies = yield* this.send(next.map((address) => ({ address, command: NODES })));
       for (const [i, reply] of replies.entries()) {
         const address = next[i];
-        failure ??= errorOf(reply, addressText(address), NODES);
+        const error = errorOf(reply, addressText(address), NODES);
+        // A dead address among the seeds must not hide a wrong password.
+        if (failure === null || (isSeed && error?.code === 'ACCESS_DENIED' && failure.isPassing))
+          failure = error;
         const view = isFailure(reply) ? null : parseClusterView(textOf(reply), slotSets);
         answers.set(addressText(address), { address, view, reply });
         if (view !== null && isSeed) this.#remember(view);
