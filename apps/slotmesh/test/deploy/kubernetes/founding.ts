@@ -10,6 +10,8 @@ const TAKEN_OVER = [
   'slotmesh-shards',
   'slotmesh-replicas',
   'slotmesh-preset',
+  'slotmesh-durable',
+  'repl-diskless-sync-delay',
   'cluster-node-timeout',
 ];
 
@@ -18,8 +20,9 @@ export function machinesOfShards(pods: readonly ContainerSpec[], seed: number): 
   const servers = new MemoryServers(pods.length, { seed });
   const seeds = servers.nodes.slice(0, 3).map(({ address, port }) => `${address}:${port}`);
   for (const [i, { args, env }] of pods.entries()) {
+    const given = TAKEN_OVER.filter((name) => args.includes(`--${name}`));
     servers.nodes[i].configure({
-      ...Object.fromEntries(TAKEN_OVER.map((name) => [name, args[args.indexOf(`--${name}`) + 1]])),
+      ...Object.fromEntries(given.map((name) => [name, args[args.indexOf(`--${name}`) + 1]])),
       'cluster-enabled': 'yes',
       'slotmesh-join': seeds.join(','),
       'cluster-announce-hostname': env.SLOTMESH_HOSTNAME,
