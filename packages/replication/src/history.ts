@@ -150,6 +150,7 @@ export class History {
 
   /** To be called after the start, with the position in the files. */
   noteLoaded(changes: LoadedChanges, id: string, db: number): void {
+    if (changes.fromOffset > this.offset) return;
     this.loaded = { changes, offset: this.offset, db };
     this.lastChange = changes.lastChange;
     this.origin = { id, offset: changes.fromOffset };

@@ -65,6 +65,16 @@ function emptyThirdShard(cluster: DurableCluster): void {
 }
 
 describe('a move of slots with durable writes', () => {
+  it.each([2000, 4000])('ends although each save of nodes.conf takes %i ms', (saveMs) => {
+    const cluster = filled({ directives: { 'cluster-node-timeout': '15000' } });
+    for (const node of cluster.nodes.keys()) cluster.slowDisk(node, 'nodes.conf', saveMs);
+    migrate(cluster, P, T);
+    cluster.until(() => ['success', 'failed'].includes(stateOf(cluster, P)), 200_000);
+    expect(stateOf(cluster, P)).toBe('success');
+    untilServed(cluster, T);
+    expect(cluster.ask(T, 'GET b')).toBe('1');
+  });
+
   it('loses no write of a client that never stops, and leaves no key behind', () => {
     const cluster = filled();
     expect(migrate(cluster, P, T)).toBe('OK');
