@@ -4,7 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { ALWAYS } from '../support/durable-cluster.ts';
 import { fieldsOf, SentinelShard, WHO } from '../support/sentinel-shard.ts';
 
-const ASK_ANOTHER = expect.stringMatching(/^-IDONTKNOW /);
+/** Only a connection that closes without a reply makes every library ask another Sentinel. */
+function expectHangUp(shard: SentinelShard, node: number, question = WHO): void {
+  const talk = shard.sentinel(node);
+  talk.send('PING', question);
+  expect([talk.hear(10), talk.isClosed]).toEqual([['PONG'], true]);
+}
 const listOf = (shard: SentinelShard, node: number, what: string) =>
   (shard.askSentinel(node, `SENTINEL ${what}`)[0] as unknown[]).map(fieldsOf);
 
@@ -91,11 +96,11 @@ describe('the Sentinel port', () => {
     if (node !== 0) shard.ask(2, 'CLUSTER FAILOVER');
     else shard.successorOf(0);
     shard.advance(4000);
-    const [address, primary, all, quorum] = shard.askSentinel(
+    const [primary, all, quorum] = shard.askSentinel(
       node,
-      ...[WHO, 'SENTINEL master mymaster', 'SENTINEL masters', 'SENTINEL ckquorum mymaster'],
+      ...['SENTINEL master mymaster', 'SENTINEL masters', 'SENTINEL ckquorum mymaster'],
     );
-    expect(address).toEqual(ASK_ANOTHER);
+    expectHangUp(shard, node);
     expect(primary).toMatch(/^-NOQUORUM /);
     expect(fieldsOf((all as unknown[])[0]).flags).toMatch(/^s_down,master/);
     expect(quorum).toMatch(/^-NOQUORUM 1 usable/);
@@ -115,7 +120,7 @@ describe('the Sentinel port', () => {
     shard.isolate(0);
     shard.start(0);
     for (let i = 0; i < 50; i++) {
-      expect(shard.askSentinel(0, WHO)).toEqual([ASK_ANOTHER]);
+      expectHangUp(shard, 0);
       shard.advance(100);
     }
     for (const other of [1, 2]) shard.setCut(0, other, false);
@@ -130,11 +135,9 @@ describe('the Sentinel port', () => {
     shard.isolate(1);
     shard.nodes[2].disk.files.clear();
     shard.start(1, 2);
-    expect(shard.askSentinel(1, WHO)).toEqual([ASK_ANOTHER]);
-    expect(shard.askSentinel(2, WHO, 'SENTINEL slaves mymaster')).toEqual([
-      ASK_ANOTHER,
-      ASK_ANOTHER,
-    ]);
+    expectHangUp(shard, 1);
+    expectHangUp(shard, 2);
+    expectHangUp(shard, 2, 'SENTINEL slaves mymaster');
   });
 
   it('names a primary that has no such port itself', () => {

@@ -2,7 +2,8 @@
 //
 // A node that cannot vouch for a primary has to make its clients ask the next Sentinel. Each question needs another answer for that:
 //
-//   get-master-addr-by-name   the error IDONTKNOW. Predis takes null and every other error for final.
+//   get-master-addr-by-name   a closed connection. Predis takes null for final, and redis-rb 4 every error.
+//   replicas                  the same, at a node that knows no shard.
 //   masters                   the flag s_down. redis-py would raise an error without asking another Sentinel.
 //   master                    an error, if this node hears no majority. After s_down node-redis asks the same Sentinel again.
 
@@ -39,8 +40,8 @@ type NamedAnswer = (shown: Shown, client: SentinelClient, parts: SentinelParts) 
 
 /** The questions for the primary, with their older and their newer name. They wait during a failover. */
 export const PRIMARY_QUESTIONS: ReadonlyMap<string, Row<Answer>> = new Map<string, Row<Answer>>([
-  ['sentinel|get-master-addr-by-name', [primaryAddress, 1, 1]],
-  ['sentinel|get-primary-addr-by-name', [primaryAddress, 1, 1]],
+  ['sentinel|get-master-addr-by-name', [orClose(primaryAddress), 1, 1]],
+  ['sentinel|get-primary-addr-by-name', [orClose(primaryAddress), 1, 1]],
   ['sentinel|master', [named(primary), 1, 1]],
   ['sentinel|primary', [named(primary), 1, 1]],
   ['sentinel|masters', [primaries, 0, 0]],
@@ -49,8 +50,8 @@ export const PRIMARY_QUESTIONS: ReadonlyMap<string, Row<Answer>> = new Map<strin
 
 export const SHARD_COMMANDS: ReadonlyMap<string, Row<Answer>> = new Map<string, Row<Answer>>([
   ...PRIMARY_QUESTIONS,
-  ['sentinel|replicas', [named(replicas), 1, 1]],
-  ['sentinel|slaves', [named(replicas), 1, 1]],
+  ['sentinel|replicas', [orClose(named(replicas)), 1, 1]],
+  ['sentinel|slaves', [orClose(named(replicas)), 1, 1]],
   ['sentinel|sentinels', [named(sentinels), 1, 1]],
   ['sentinel|ckquorum', [named(checkQuorum), 1, 1]],
   ['sentinel|failover', [named(failOver), 1, 1]],
@@ -59,6 +60,16 @@ export const SHARD_COMMANDS: ReadonlyMap<string, Row<Answer>> = new Map<string, 
   ['role', [role, 0, 0]],
   ['info', [info, 0, Number.POSITIVE_INFINITY]],
 ]);
+
+/** Closes the connection instead of answering IDONTKNOW. */
+function orClose(answer: Answer): Answer {
+  return (question) => {
+    const error = answer(question);
+    if (error !== NOT_KNOWN) return error;
+    question.client.session.closeAfterReply = true;
+    return null;
+  };
+}
 
 /** For a subcommand whose argument is the name of the primary. */
 function named(answer: NamedAnswer): Answer {
@@ -97,7 +108,7 @@ function primaryAddress({ client: { reply }, args, parts, shown }: Question): st
   if (args[0] === shown.name && shown.isServing) {
     return writeTexts(reply, [shown.hostOf(shown.primary), String(shown.primary.port)]);
   }
-  // If a majority has lost the primary, no Sentinel knows better. Predis would drop each that answers IDONTKNOW.
+  // If a majority has lost the primary, no Sentinel knows better. Predis would drop each that closes the connection.
   const { primary, heardCount, quorum } = shown;
   const isInformed = heardCount >= quorum && primary.report !== null && !primary.isSelf;
   if (args[0] === shown.name && !isInformed) return NOT_KNOWN;
