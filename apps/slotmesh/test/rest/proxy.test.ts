@@ -66,6 +66,22 @@ it("gives a user's token the variants without further rights, and the monitor on
   await Promise.all([once(response, 'end'), acl('DELUSER', 'app')]);
 });
 
+it.each(['resetpass', 'off'])("ends the subscription of a user's token after %s", async (rule) => {
+  const rest = await start({ passLogin: true });
+  const subscribe = async (name: string) => {
+    await post(rest, `/acl/setuser/${name}/on/%3Esecret/allchannels/allcommands`);
+    const token = (await post(rest, `/acl/resttoken/${name}/secret`))[1].result;
+    const [response] = await once(get(`${rest.url}/subscribe/news?_token=${token}`), 'response');
+    onTestFinished(() => void response.destroy());
+    expect(response.statusCode).toBe(200);
+    return response.resume();
+  };
+  const [kept, revoked] = [await subscribe('other'), await subscribe('app')];
+  await Promise.all([once(revoked, 'end'), post(rest, `/acl/setuser/app/${rule}`)]);
+  await Promise.all([once(kept, 'data'), post(rest, '/publish/news/x')]);
+  expect(kept.complete).toBe(false);
+});
+
 it.each([1, 2])(
   'counts connections before their first request, with %i workers',
   async (workers) => {

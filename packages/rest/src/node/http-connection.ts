@@ -2,10 +2,12 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { RestPipe } from '../contract.ts';
+import type { RestBackend, RestPipe } from '../contract.ts';
 import type { Budget } from '../limits.ts';
+import { tokenOf } from '../request.ts';
 import type { RestSession } from '../session.ts';
 import { EventStream } from './event-stream.ts';
+import type { TokenWatch } from './token-watch.ts';
 
 export const TICK_MS = 5000;
 /** For the first request with a valid token. */
@@ -19,6 +21,7 @@ const STRING_BYTES_MAX = 16 * 1024;
 
 export interface ConnectionOwner {
   readonly eventBudget: Budget;
+  readonly tokens: TokenWatch;
   readonly isDraining: boolean;
   warn(message: string): void;
 }
@@ -27,15 +30,18 @@ export class HttpConnection {
   /** After a handshake, the TLS socket. */
   socket: Socket;
   hasToken = false;
+  readonly backend: RestBackend;
   readonly #session: RestSession;
   readonly #owner: ConnectionOwner;
   /** The first one is being served. */
   readonly #requests: (readonly [IncomingMessage, ServerResponse])[] = [];
   #events: EventStream | null = null;
+  #unwatchToken: (() => void) | null = null;
   #leftMs = LOGIN_MS_MAX;
   #isClosed = false;
 
-  constructor(socket: Socket, session: RestSession, owner: ConnectionOwner) {
+  constructor(socket: Socket, session: RestSession, owner: ConnectionOwner, backend: RestBackend) {
+    this.backend = backend;
     this.socket = socket;
     this.#session = session;
     this.#owner = owner;
@@ -95,6 +101,8 @@ export class HttpConnection {
       ),
     );
     if (response.req.method === 'HEAD') this.#events.close();
+    else if (!this.#isClosed)
+      this.#unwatchToken ??= this.#owner.tokens.add(tokenOf(response.req), this);
     return this.#events;
   }
 
@@ -108,6 +116,7 @@ export class HttpConnection {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#unwatchToken?.();
     const { socket } = this;
     // A request that has not begun may safely be repeated elsewhere.
     if (this.#requests[0]?.[0].readableEnded === false) socket.destroy();

@@ -6,6 +6,7 @@ import type { RestBackend, RestOptions } from '../contract.ts';
 import { RestGateway } from '../gateway.ts';
 import { Budget } from '../limits.ts';
 import { type ConnectionOwner, HttpConnection, TICK_MS } from './http-connection.ts';
+import { TokenWatch } from './token-watch.ts';
 import { userTokensOf } from './user-tokens.ts';
 
 /** The URL counts too, and may have a whole command. */
@@ -28,6 +29,7 @@ interface Handshaker {
 export class RestServer implements ConnectionOwner {
   readonly eventBudget: Budget = new Budget();
   readonly warn: (message: string) => void;
+  readonly tokens: TokenWatch;
   isDraining = false;
   readonly #gateway: RestGateway;
   readonly #room: () => number;
@@ -41,7 +43,9 @@ export class RestServer implements ConnectionOwner {
 
   /** Throws a TypeError if a token or an origin is wrong. */
   constructor(options: RestServerOptions) {
-    this.#gateway = new RestGateway({ ...options, userTokens: userTokensOf(options.token) });
+    const userTokens = userTokensOf(options.token);
+    this.#gateway = new RestGateway({ ...options, userTokens });
+    this.tokens = new TokenWatch(userTokens, [options.token, options.readOnlyToken]);
     this.warn = options.warn;
     this.#room = options.room ?? (() => STRANGERS_MAX);
     const tick = (): void => {
@@ -85,7 +89,12 @@ export class RestServer implements ConnectionOwner {
       this.#strangers.delete(oldest);
       if (!oldest.hasToken) oldest.close();
     }
-    const connection = new HttpConnection(socket, this.#gateway.openSession(backend), this);
+    const connection = new HttpConnection(
+      socket,
+      this.#gateway.openSession(backend),
+      this,
+      backend,
+    );
     this.#connections.add(connection);
     this.#strangers.add(connection);
     this.#bySocket.set(socket, connection);
