@@ -146,7 +146,7 @@ export class RedisProxy {
   }
 
   /**
-   * Accepts no more clients, and gives the others `drainSeconds` to leave. Then answers the commands that they have sent, and closes all
+   * Accepts no more clients, and gives the others `drainSeconds` to leave. Then answers the commands that have begun, and closes all
    * connections.
    */
   async stop(): Promise<void> {

@@ -81,6 +81,16 @@ it('sends commands without waiting, and writes the replies in their order', () =
   expect(sentNow()).toEqual([]);
 });
 
+it('repeats the read of a collection after one silent node, but not after two', () => {
+  const { send, router, take, replies } = start();
+  send(0, 'HGETALL a');
+  router.lost(0, take(), true, true);
+  router.wake(100);
+  expect(replies).toEqual([]);
+  router.lost(100, take(), true, true);
+  expect(replies).toEqual([expect.stringContaining('may have stopped the node')]);
+});
+
 it('tries a node that is loading with one command, and then sends the others', () => {
   const { send, reply, router, wakes, replies, sentNow, refreshes } = start();
   for (const key of ['{a}1', '{a}2', '{a}3']) send(0, `GET ${key}`);

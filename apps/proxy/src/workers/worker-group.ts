@@ -36,7 +36,7 @@ export interface WorkerGroup {
   accept(arrival: Arrival, socket: Socket): void;
   changeSetup(setup: Setup): void;
   report(): Promise<ProxyReport>;
-  /** Gives the clients `drainSeconds` to leave. Then answers the commands that they have sent, and closes all connections. */
+  /** Gives the clients `drainSeconds` to leave. Then answers the commands that have begun, and closes all connections. */
   stop(): Promise<void>;
 }
 

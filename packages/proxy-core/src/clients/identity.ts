@@ -6,6 +6,7 @@ import { lineOf } from '../commands/client.ts';
 import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { Login } from '../nodes/greeting.ts';
+import { checkLogin } from '../nodes/login-checks.ts';
 import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
@@ -53,7 +54,7 @@ export class Identity implements AccountClient {
 
   /** Returns the error, or null if a node accepts the login. After an error the former user stays. */
   *logIn(login: Login): Task<string | null> {
-    const error = yield* this.#client.proxy.cluster.tryLogin(login);
+    const error = yield* checkLogin(this.#client.proxy.cluster, login);
     if (error !== null || this.#isClosed) return error;
     const account = this.#become(login.user, login);
     if (account.user === null) yield* this.refresh();

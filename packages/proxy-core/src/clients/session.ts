@@ -20,6 +20,7 @@ import type { ReplyMode } from '../commands/rule.ts';
 import { OWN_ACCESS } from '../nodes/accesses.ts';
 import { SharedCaller } from '../nodes/caller.ts';
 import type { Login } from '../nodes/greeting.ts';
+import { checkDatabase } from '../nodes/login-checks.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { copyArguments, sizeOf } from '../protocol/arguments.ts';
 import { errorReply, takeAll } from '../protocol/merge-replies.ts';
@@ -97,6 +98,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   /** Whether the client has sent everything. It may still read. */
   #hasFinished = false;
   #isClosed = false;
+  /** Whether the proxy is stopping, so that not even a held command may begin. */
+  #isShutDown = false;
   /** Whether nothing is read from the connection. */
   #isPaused = false;
   /** Whether {@link endTurn} has to be called when all commands are answered. */
@@ -219,7 +222,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     const { cluster } = this.proxy;
     const { login } = this.identity;
     const isKnown = cluster.accesses.has({ protocol: this.protocol, login, database });
-    return isKnown ? null : yield* cluster.tryLogin(login, database);
+    return isKnown ? null : yield* checkDatabase(cluster, login, database);
   }
 
   /** See {@link IdentityClient}. */
@@ -237,6 +240,14 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   dismiss(): void {
     this.leave();
+    this.onFinished();
+  }
+
+  /** Begins no further command, and closes the connection after the replies to those that have begun. */
+  shutDown(): void {
+    // An HTTP request has one response for all its commands, and sends nothing behind them.
+    this.#isShutDown = !isUpstashName(this.name);
+    if (this.#isShutDown) this.leave();
     this.onFinished();
   }
 
@@ -366,7 +377,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.nowMs = this.proxy.time.monotonicMs();
     const held = this.#held;
     this.#held = null;
-    if (held !== null) this.#commands.resume(held);
+    if (held !== null && !this.#isShutDown) this.#commands.resume(held);
     this.#readCommands();
   }
 

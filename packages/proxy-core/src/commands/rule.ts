@@ -6,6 +6,7 @@ import type { NodeAddress } from '@slotmesh/router';
 import type { GuardedScripts } from '../cross-slot/guarded-scripts.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Login } from '../nodes/greeting.ts';
+import type { SentScripts } from '../nodes/sent-scripts.ts';
 import type { Replies } from '../protocol/merge-replies.ts';
 import type { SubscriptionKind } from '../pubsub/subscription.ts';
 import type { Connection, HostTime } from '../runtime/host.ts';
@@ -75,6 +76,7 @@ export interface ProxyFacts {
   countClients(): Task<number>;
   readonly accounts: Accounts;
   readonly scripts: GuardedScripts;
+  readonly sentScripts: SentScripts;
   /** That of this worker. */
   readonly budget: MemoryBudget;
   readonly metrics: Metrics;

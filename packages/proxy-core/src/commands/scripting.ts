@@ -27,9 +27,19 @@ const load: CommandRule = {
   inWorker: ({ scripts }, args) => void scripts.add(listArguments(args)[2]),
 };
 
+const flush: CommandRule = {
+  kind: 'nodes',
+  *run(call) {
+    const replies = yield* call.sendToAll();
+    if (errorOf(replies) === null) yield* call.askWorkers();
+    return sameReply(replies);
+  },
+  inWorker: ({ sentScripts }) => sentScripts.clear(),
+};
+
 export const SCRIPTING_RULES: CommandRules = {
   'script|load': load,
-  'script|flush': everywhere,
+  'script|flush': flush,
   // A script exists if all nodes have it.
   'script|exists': { kind: 'nodes', run: askAll(smallest) },
   // EVAL leaves a script only on the node of its keys.

@@ -16,6 +16,8 @@ export interface AccessKey {
   readonly database: number;
   /** They get Upstash's variants of commands. */
   readonly isUpstash?: boolean;
+  /** The group has no clients, and serves `login-checks.ts`. */
+  readonly checks?: 'logins' | 'databases';
 }
 
 /** The group for the proxy's own commands. */
@@ -58,8 +60,8 @@ export class Accesses {
   }
 
   /** For a connection that asks one question, in RESP2. */
-  plainGreeting(login: Login | null, database = 0): Greeting {
-    return greetingFor(2, login ?? this.#ownLogin, database, false);
+  plainGreeting(login: Login | null): Greeting {
+    return greetingFor(2, login ?? this.#ownLogin, 0, false);
   }
 
   /** Connections that are opened from now on log in with this password. */
@@ -87,7 +89,8 @@ export class Accesses {
 
   #greetingOf(key: AccessKey): Greeting {
     const { protocol, login, database } = key;
-    const readsReplicas = this.#settings.reads !== 'primary';
+    const isCheck = key.checks !== undefined;
+    const readsReplicas = this.#settings.reads !== 'primary' && !isCheck;
     const greeting = greetingFor(
       protocol,
       login ?? this.#ownLogin,
@@ -97,16 +100,20 @@ export class Accesses {
       key.isUpstash,
     );
     if (isOwn(key)) return greeting;
-    return { ...greeting, onRefused: () => login && this.onLoginRefused(login) };
+    return {
+      ...greeting,
+      isUnobserved: isCheck,
+      onRefused: () => login && this.onLoginRefused(login),
+    };
   }
 }
 
-function isOwn({ login, database }: AccessKey): boolean {
-  return login === null && database === 0;
+function isOwn({ login, database, checks }: AccessKey): boolean {
+  return login === null && database === 0 && checks === undefined;
 }
 
-function nameOf({ protocol, login, database, isUpstash = false }: AccessKey): string {
-  return JSON.stringify([protocol, login?.user, login?.password, database, isUpstash]);
+function nameOf({ protocol, login, database, isUpstash = false, checks }: AccessKey): string {
+  return JSON.stringify([protocol, login?.user, login?.password, database, isUpstash, checks]);
 }
 
 /** Without a password the proxy does not log in. */

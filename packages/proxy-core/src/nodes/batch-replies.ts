@@ -26,6 +26,11 @@ export class BatchReplies {
   }
 }
 
+/** Whether the error says that nothing was executed, because the primary has too few replicas. */
+export function lacksReplicas(bytes: Uint8Array, start: number, isBatch: boolean): boolean {
+  return startsWith(bytes, isBatch ? `${ABORTED}NOREPLICAS ` : '-NOREPLICAS ', start);
+}
+
 /** The cause in an error of EXEC that names one. Other errors stay as they are. */
 export function causeOf(error: Uint8Array): Uint8Array {
   if (!startsWith(error, ABORTED)) return error;

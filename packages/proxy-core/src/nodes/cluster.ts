@@ -9,12 +9,14 @@ import {
   type Obstacle,
   RequestRouter,
   RetryPolicy,
+  type RoutedRequest,
   type Shard,
   SlotFinder,
   SlotTable,
 } from '@slotmesh/router';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Gauges } from '../metrics/prometheus.ts';
+import { errorReply } from '../protocol/merge-replies.ts';
 import { PROXY_COMMAND } from '../protocol/proxy-command.ts';
 import { Alarm, repeat } from '../runtime/alarm.ts';
 import type { HostNetwork, HostTime, Log, Timer } from '../runtime/host.ts';
@@ -25,7 +27,7 @@ import { Accesses, OWN_ACCESS } from './accesses.ts';
 import { AskError, askNode } from './ask-node.ts';
 import { type Caller, SharedCaller } from './caller.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
-import type { Login } from './greeting.ts';
+import { Departures } from './departures.ts';
 import { LostPrimaries } from './lost-primaries.ts';
 import { MemberNetwork } from './member-network.ts';
 import { addressOf } from './members.ts';
@@ -34,6 +36,7 @@ import { ABOUT_NODE, NodeCommands } from './node-commands.ts';
 import type { LinkHost } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
+import { SentScripts } from './sent-scripts.ts';
 import { LARGE_REQUEST_BYTES } from './shared-links.ts';
 import { SlotWatch } from './slot-watch.ts';
 
@@ -46,13 +49,14 @@ const CHECK_INTERVAL_MS = 1_000;
 const ROUTINE_REFRESH_MS = 3_000;
 /** How long a node may be silent when it does not own the slots of its requests any more. */
 const REPLACED_TIMEOUT_MS = 1_000;
-/** How often a login looks whether a node is known. */
+/** How often a waiting command looks whether a node is known. */
 const TABLE_CHECK_MS = 10;
-/** A login is tried on this many primaries while none answers. */
-const LOGIN_NODES_MAX = 3;
 const LEARN_TIMEOUT_MS = 5_000;
 /** What is reported before a node has told its version. */
 const VERSION_ASSUMED = '7.0.0';
+const STOPPED: Obstacle = { cause: 'the proxy is shutting down', isLasting: true };
+/** Longer than any delay between two attempts of a command. */
+const PAST_ALL_RETRIES_MS = 60_000;
 
 /** What a {@link Cluster} needs of its worker. */
 export interface ClusterParts {
@@ -76,6 +80,7 @@ export class Cluster implements LinkHost {
   readonly metrics: Metrics;
   readonly primaries: Primaries = new Primaries(this);
   readonly accesses: Accesses;
+  readonly sentScripts: SentScripts = new SentScripts();
   /** For commands with the rights of the proxy itself. */
   readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */
@@ -93,6 +98,7 @@ export class Cluster implements LinkHost {
   #owners: ReadonlySet<ClusterNode> = new Set();
   readonly #formerOwners: WeakSet<ClusterNode> = new WeakSet();
   #hasLearned = false;
+  #isStopped = false;
   /** Until this time, unknown commands wait for those of the nodes. */
   #learningEndMs = Number.POSITIVE_INFINITY;
   /** Nodes that could not be reached, and are being asked again. */
@@ -137,8 +143,10 @@ export class Cluster implements LinkHost {
         aloneBytesMin: LARGE_REQUEST_BYTES,
       },
       {
-        send: (request, node, isAsking) =>
-          (request.client as Caller).linkTo(node, request).send(request, isAsking),
+        send: (request, node, isAsking) => {
+          if (this.#isStopped) this.#refuseStopped(request);
+          else (request.client as Caller).linkTo(node, request).send(request, isAsking);
+        },
         refresh: (suspect) => this.refresh(suspect),
         wake: (atMs) => this.#retryAlarm.set(atMs),
         obstacle: (node) => this.obstacleOf(node),
@@ -147,14 +155,18 @@ export class Cluster implements LinkHost {
     );
     this.accesses = new Accesses(this, settings);
     this.ownCaller = new SharedCaller(this.accesses.get(OWN_ACCESS).links, 0, () => undefined);
+    const departures = new Departures(log);
     this.#slots = new SlotWatch({
       turn,
       identity,
       table: this.table,
       seeds: settings.cluster,
       random,
-      onUpdated: (removed) => this.#updated(removed),
-      onAnswered: (node) => this.nodeAnswered(node),
+      onUpdated: () => this.#updated(),
+      onAnswered: (node, members) => {
+        this.nodeAnswered(node);
+        departures.compare(members);
+      },
       onFailed: (node, reason) => this.#problems.report(node, reason),
     });
     this.#lostPrimaries = new LostPrimaries({
@@ -172,11 +184,20 @@ export class Cluster implements LinkHost {
 
   /** Closes all connections. Commands without a reply fail. */
   stop(): void {
+    this.#isStopped = true;
     this.#checks?.cancel();
     this.#slots.stop();
     for (const access of this.accesses.all) access.close();
     this.#lostPrimaries.stop();
+    this.router.wake(this.time.monotonicMs() + PAST_ALL_RETRIES_MS);
     this.#retryAlarm.clear();
+  }
+
+  /** The router must not be called while it sends. */
+  #refuseStopped(request: RoutedRequest): void {
+    const { time, router } = this;
+    const reply = errorReply(`TRYAGAIN ${STOPPED.cause}`);
+    time.soon(() => router.executed(time.monotonicMs(), request, reply, 0, reply.length));
   }
 
   /** The table of slots may be wrong. `suspect` is a node that does not serve. */
@@ -209,31 +230,6 @@ export class Cluster implements LinkHost {
   ownCallerIn(database: number): SharedCaller {
     const { links } = this.accesses.get({ ...OWN_ACCESS, database });
     return new SharedCaller(links, 0, () => undefined);
-  }
-
-  /** Tries a login and a database on a node. Returns the error, or null if the node accepts them. A null `login` is the proxy's own. */
-  *tryLogin(login: Login | null, database = 0): Task<string | null> {
-    // A client may come before the proxy has heard of the cluster.
-    const giveUpAtMs = this.time.monotonicMs() + LEARN_TIMEOUT_MS;
-    while (this.primaries.hub === null) {
-      if (this.time.monotonicMs() >= giveUpAtMs) return this.noNodeError;
-      yield* delay(TABLE_CHECK_MS);
-    }
-    const greeting = this.accesses.plainGreeting(login, database);
-    const { hub, reachable } = this.primaries;
-    let problem = '';
-    for (const node of [...new Set([hub, ...reachable])].slice(0, LOGIN_NODES_MAX)) {
-      try {
-        yield* askNode(this.network, node, greeting, [], LEARN_TIMEOUT_MS);
-        return null;
-      } catch (error) {
-        if (!(error instanceof AskError)) throw error;
-        // Errors of the node begin with a word such as WRONGPASS.
-        if (/^[A-Z]+ /.test(error.message)) return error.message;
-        problem = error.message;
-      }
-    }
-    return `CLUSTERDOWN the login cannot be checked: ${problem}`;
   }
 
   /** The lowest slot of each primary, in ascending order. Slot 0 if no node is known yet. */
@@ -288,6 +284,7 @@ export class Cluster implements LinkHost {
 
   /** Why a node cannot be used; with null, why no node is known at all. Null if there is no known reason. */
   obstacleOf(node: NodeAddress | null): Obstacle | null {
+    if (this.#isStopped) return STOPPED;
     if (node !== null) return this.#problems.obstacleOf([node]);
     const [shard] = this.table.shards;
     return shard === undefined ? this.#problems.obstacleOf(this.#settings.cluster) : null;
@@ -299,10 +296,7 @@ export class Cluster implements LinkHost {
     return `CLUSTERDOWN no node is known${obstacle === null ? '' : `: ${obstacle.cause}`}`;
   }
 
-  #updated(removed: readonly ClusterNode[]): void {
-    for (const { host, port } of removed) {
-      this.#log.notice(`Node ${host}:${port} has left the cluster`);
-    }
+  #updated(): void {
     this.primaries.compare();
     this.#lostPrimaries.tableUpdated();
     this.#updatedMs = this.time.monotonicMs();
@@ -379,6 +373,8 @@ export class Cluster implements LinkHost {
     const reads = this.#settings.reads !== 'primary';
     for (const { links, pool } of this.accesses.all) {
       for (const link of links) {
+        // A full synchronization replaces the scripts of a replica.
+        if (!primaries.has(link.node)) link.scripts.doubt();
         const silentMs = link.waiting > 0 ? nowMs - link.activeMs : 0;
         const isNeeded = reads ? present.has(link.node) : primaries.has(link.node);
         const limitMs = isNeeded ? this.#settings.nodeTimeoutSeconds * 1000 : REPLACED_TIMEOUT_MS;

@@ -17,6 +17,10 @@ export interface Greeting {
   readonly replyCount: number;
   /** Whether READONLY is among them. */
   readonly readsReplicas: boolean;
+  /** The user that it logs in. */
+  readonly user?: string;
+  /** Whether the requests on the connection stay out of the metrics and the slow log. */
+  readonly isUnobserved?: boolean;
   /** Set if a client has chosen the login or the database. A node that refuses them is not at fault then. */
   readonly onRefused?: () => void;
 }
@@ -40,7 +44,7 @@ export function greetingFor(
   // A node with a Sentinel port redirects a connection with such a name. HELLO needs no permission.
   const name = `slotmesh-cluster-proxy${isUpstash ? UPSTASH_NAME_ENDING : ''}`;
   if (asksForMoved || isUpstash) commands.push(['HELLO', String(protocol), 'SETNAME', name]);
-  return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas };
+  return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas, user };
 }
 
 /** Whether an error to the greeting only says that the node has no password. HELLO accepts any then, and so does the proxy. */

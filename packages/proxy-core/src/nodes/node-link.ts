@@ -31,10 +31,12 @@ import type {
 } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
 import type { Turn } from '../runtime/turn.ts';
-import { BatchReplies, batchError, causeOf } from './batch-replies.ts';
+import { BatchReplies, batchError, causeOf, lacksReplicas } from './batch-replies.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
+import { LinkScripts } from './link-scripts.ts';
 import type { RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
+import type { SentScripts } from './sent-scripts.ts';
 
 const MINUS = 0x2d;
 const GREATER = 0x3e;
@@ -65,6 +67,7 @@ export interface LinkHost {
   readonly network: HostNetwork;
   readonly router: RequestRouter;
   readonly metrics: Metrics;
+  readonly sentScripts: SentScripts;
   /** The slot table may be wrong. */
   readonly refresh: () => void;
   /** A node knows no owner of a slot. It may have been reset, and could join another cluster next. */
@@ -84,6 +87,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   isOpen = true;
   /** When the node has shown a sign of life, or was sent a request while no other one was waiting. */
   activeMs: number;
+  readonly scripts: LinkScripts;
   readonly #host: LinkHost;
   readonly #observer: ReplyObserver | null;
   readonly #connection: Connection;
@@ -130,6 +134,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.node = node;
     this.activeMs = host.time.monotonicMs();
     this.#greeting = greeting;
+    this.scripts = new LinkScripts(host.sentScripts, greeting.user ?? '', (load) =>
+      this.#add(load),
+    );
     this.#greetingsMissing = greeting.replyCount + (isSide ? 1 : 0);
     this.#connection = host.network.connect(node, this);
     this.#output = new Output(host.turn, BLOCKS, this.#connection);
@@ -158,6 +165,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       // Commands on a connection without an observer may block.
       this.#isMeasuring = this.#isReady && this.#observer !== null;
     }
+    this.scripts.prepare(request);
     const isScript = runsScript(request);
     // After READONLY, a primary that has become a replica would run a script up to its first write, instead of redirecting it.
     const needsPrimary =
@@ -178,7 +186,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #write(entry: LinkEntry): void {
     const output = this.#output;
     let endsInBlock = true;
+    const rewritten = entry instanceof Uint8Array ? null : this.scripts.rewritten(entry);
     if (entry instanceof Uint8Array) output.append(entry, 0, entry.length);
+    else if (rewritten !== null) output.append(rewritten, 0, rewritten.length);
     else if (entry.end - entry.start <= COPIED_BYTES_MAX) {
       output.append(entry.bytes, entry.start, entry.end);
     } else {
@@ -266,6 +276,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     if (first instanceof Uint8Array || this.#isInScript || first.replyCount > 1) return false;
     this.#requests.shift();
     const size = parts.reduce((sum, { length }) => sum + length, 0);
+    this.scripts.answered(first, parts[0], 0, 1);
     this.#observer?.succeeded(nowMs, first, size);
     this.#host.router.executedInParts(nowMs, first, parts);
     return true;
@@ -278,6 +289,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.#requests.shift();
       this.#isInScript = first === MULTI;
       if (this.#isInScript) this.#batch.add(bytes, start, end, 3);
+      else if (bytes[start] === MINUS) this.scripts.doubt();
     } else if (this.#isInScript) {
       this.#readScript(nowMs, first, bytes, start, end);
     } else if (first.replyCount > 1) {
@@ -335,6 +347,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       // The script may be the one that frees memory.
       this.#unqueued ??= new WeakSet();
       this.#unqueued.add(request);
+      this.scripts.answered(request, firstError, 0, firstError.length);
       this.#host.router.lost(nowMs, request, false);
     } else {
       const cause = causeOf(firstError);
@@ -344,7 +357,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   /** The reply to a script without MULTI. If it looks like a refusal, the script may have run nevertheless. */
   #ranBare(nowMs: number, request: RoutedRequest, reply: Uint8Array): void {
-    if (request.isRead || refusalOf(reply, 0, reply.length) === null) {
+    const mayBeRefusal =
+      refusalOf(reply, 0, reply.length) !== null || lacksReplicas(reply, 0, false);
+    if (request.isRead || !mayBeRefusal) {
       this.#replied(nowMs, request, reply, 0, reply.length);
       return;
     }
@@ -361,6 +376,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     end: number,
   ): void {
     this.#observer?.replied(nowMs, request, bytes, start, end);
+    this.scripts.answered(request, bytes, start, end);
     this.#host.router.executed(nowMs, request, bytes, start, end);
   }
 
@@ -372,12 +388,23 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     end: number,
   ): void {
     this.#observer?.replied(nowMs, request, bytes, start, end);
+    this.scripts.answered(request, bytes, start, end);
+    if (bytes[start] === MINUS && this.#mayAwaitReplicas(request, bytes, start)) {
+      this.#host.router.writeRefused(nowMs, request, bytes, start, end);
+      return;
+    }
     if (bytes[start] === MINUS && startsWith(bytes, '-CLUSTERDOWN Hash slot', start)) {
       this.#host.slotUnserved(this.node);
     } else if (bytes[start] === MINUS && startsWith(bytes, '-CROSSSLOT ', start)) {
       this.#host.slotsCrossed();
     }
     this.#host.router.replied(nowMs, request, bytes, start, end);
+  }
+
+  /** A transaction on a link without an observer has watched keys. A refusal ends the watch, so it cannot be sent again. */
+  #mayAwaitReplicas({ replyCount }: RoutedRequest, error: Uint8Array, start: number): boolean {
+    const isBatch = replyCount > 1;
+    return lacksReplicas(error, start, isBatch) && !(isBatch && this.#observer === null);
   }
 
   #greeted(bytes: Uint8Array, start: number, end: number): void {

@@ -48,9 +48,10 @@ export class SharedLinks {
     }
     let link = links[index];
     if (link === undefined || !link.isOpen) {
-      const observer = this.#host.metrics.observerFor(node);
+      const { greeting } = this.#source;
+      const observer = greeting.isUnobserved ? null : this.#host.metrics.observerFor(node);
       const isSide = index >= this.#linksPerNode;
-      link = new NodeLink(this.#host, node, this.#source.greeting, observer, isSide);
+      link = new NodeLink(this.#host, node, greeting, observer, isSide);
       links[index] = link;
     }
     return link;

@@ -1,9 +1,8 @@
 // Keeps the slot table up to date, and learns what only a node can tell.
 
 import type { EffectSink, Random } from '@slotmesh/machine';
-import { ReplyError } from '@slotmesh/resp';
+import { type Reply, ReplyError } from '@slotmesh/resp';
 import {
-  type ClusterNode,
   type NodeAddress,
   type RefresherEffect,
   type RefresherInput,
@@ -24,8 +23,9 @@ export interface SlotWatchOptions {
   readonly seeds: readonly NodeAddress[];
   readonly random: Random;
   /** The table is up to date. */
-  readonly onUpdated: (removed: readonly ClusterNode[]) => void;
-  readonly onAnswered: (node: NodeAddress) => void;
+  readonly onUpdated: () => void;
+  /** `members` is the reply to CLUSTER NODES. */
+  readonly onAnswered: (node: NodeAddress, members: Reply) => void;
   /** A node has not told its slots. */
   readonly onFailed: (node: NodeAddress, reason: string) => void;
 }
@@ -71,7 +71,7 @@ export class SlotWatch {
   #carryOut(effect: RefresherEffect): void {
     if (effect.kind === 'wake') this.#alarm.set(effect.atMs);
     else if (effect.kind === 'ask') startTask(this.#options.turn, this.#ask(effect.node));
-    else this.#options.onUpdated(effect.removed);
+    else this.#options.onUpdated();
   }
 
   *#ask(node: NodeAddress): Task<void> {
@@ -86,7 +86,7 @@ export class SlotWatch {
     }
     const { reply, nodes } = answer;
     if (reply instanceof ReplyError) this.#options.onFailed(node, reply.message);
-    else if (this.#options.identity.refusalOf(node) === null) this.#options.onAnswered(node);
+    else if (this.#options.identity.refusalOf(node) === null) this.#options.onAnswered(node, nodes);
     this.#step({ kind: 'reply', from: node, reply, nodes });
   }
 }

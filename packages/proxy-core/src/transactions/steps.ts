@@ -14,14 +14,20 @@ export const StepFlag = {
   publish: 4,
   mayStall: 8,
   mayCrash: 16,
+  mayBeSlow: 32,
 } as const;
-const FLAG_BITS = 5;
+const FLAG_BITS = 6;
 const FLAG_MASK: number = (1 << FLAG_BITS) - 1;
 
 /** The heap for one step, with the room that its arrays keep for growth. */
 export const STEP_BYTES = 24;
 
-const HAZARD_FLAGS = { none: 0, stall: StepFlag.mayStall, crash: StepFlag.mayCrash } as const;
+const HAZARD_FLAGS = {
+  none: 0,
+  slow: StepFlag.mayBeSlow,
+  stall: StepFlag.mayStall,
+  crash: StepFlag.mayCrash,
+} as const;
 
 /** The flags that decide whether a step is repeated after its connection broke. */
 export function repeatFlagsOf(command: Command): number {
@@ -44,7 +50,8 @@ export class Steps {
   /** The worst that one of the reads can do to a node. */
   get hazard(): Hazard {
     if (this.anyHas(StepFlag.mayCrash)) return 'crash';
-    return this.anyHas(StepFlag.mayStall) ? 'stall' : 'none';
+    if (this.anyHas(StepFlag.mayStall)) return 'stall';
+    return this.anyHas(StepFlag.mayBeSlow) ? 'slow' : 'none';
   }
 
   /** All commands, encoded. */

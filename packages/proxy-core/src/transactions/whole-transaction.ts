@@ -60,7 +60,7 @@ export function* runAdapted(
     const args = decodeArguments(steps.bytesOf(i));
     selects ||= wordAt(args, 0) === 'select';
     if (wordAt(args, 0) !== 'scan') adapted.addFrom(steps, i);
-    else adapted.addEncoded(withNodeCursor(order, args), -1, StepFlag.read | StepFlag.mayStall);
+    else adapted.addEncoded(withNodeCursor(order, args), -1, StepFlag.read | StepFlag.mayBeSlow);
   }
   if (selects) adapted.addEncoded(encodeCommand(['SELECT', client.database]), -1, StepFlag.read);
   const reply = yield* run(adapted);

@@ -7,6 +7,7 @@ import { encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { type Login, refusesLogin } from '../nodes/greeting.ts';
+import { checkLogin } from '../nodes/login-checks.ts';
 import { decodeReply } from '../protocol/merge-replies.ts';
 import { repeat } from '../runtime/alarm.ts';
 import type { Log, Timer } from '../runtime/host.ts';
@@ -102,7 +103,7 @@ export class Accounts {
   /** The proxy can open no more connections with a password that was removed. So its clients have to connect again, with their new one. */
   *#retry(login: Login): Task<void> {
     this.#retried.add(login);
-    const error = yield* this.#cluster.tryLogin(login);
+    const error = yield* checkLogin(this.#cluster, login);
     this.#retried.delete(login);
     if (error === null || !refusesLogin(error)) return;
     for (const client of [...(this.#byName.get(login.user)?.clients ?? [])]) {

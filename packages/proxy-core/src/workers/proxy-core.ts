@@ -43,6 +43,6 @@ export interface ProxyCore {
   report(): ProxyReport;
   /** Executes a command about the proxy for a client of another worker. Returns the reply in RESP2. */
   run(command: Uint8Array): Uint8Array;
-  /** Gives the clients `drainSeconds` to leave. Then answers the commands that they have sent, closes all connections, and calls `done`. */
+  /** Gives the clients `drainSeconds` to leave. Then answers the commands that have begun, closes all connections, and calls `done`. */
   stop(done: () => void): void;
 }

@@ -38,8 +38,9 @@ const RULES: OptionRules<ProxyCoreOptions> = {
 
 /** Clients that have vanished without a word are noticed after this time and some more. The default of Redis. */
 const KEEP_ALIVE_MS = 300_000;
-/** How long clients may take to read their last replies when the worker stops. */
+/** When the worker stops: how long the last replies may take, and then the errors for commands that still have none. */
 const LAST_REPLIES_TIMEOUT_MS = 5_000;
+const LAST_ERRORS_TIMEOUT_MS = 1_000;
 const NODE_ID_BYTES = 20;
 
 /** Makes a proxy. It does nothing before {@link ProxyCore.start}. */
@@ -72,6 +73,7 @@ class Worker implements SessionHost, ProxyCore {
   /** Called when the last client has left. */
   #onEmpty: () => void = () => undefined;
   #lastId = 0;
+  #isDrained = false;
 
   constructor({ host, settings, log, nodeId, peers, memoryBudgetBytes }: ProxyCoreOptions) {
     const random = randomOf(host);
@@ -102,6 +104,10 @@ class Worker implements SessionHost, ProxyCore {
 
   untilNodesAreKnown(): Task<void> | null {
     return this.cluster.isLearning ? this.cluster.untilLearnedOrUnreachable() : null;
+  }
+
+  get sentScripts(): SessionHost['sentScripts'] {
+    return this.cluster.sentScripts;
   }
 
   get redisVersion(): string {
@@ -135,7 +141,10 @@ class Worker implements SessionHost, ProxyCore {
     connection.setKeepAlive(KEEP_ALIVE_MS);
     const session = new Session(this, id ?? ++this.#lastId, connection);
     this.#sessions.add(session);
-    if (users.length > 0 && this.settings.passLogin) session.logInByCertificate(users);
+    if (this.#isDrained) {
+      session.leave();
+      this.turn.defer(() => session.shutDown());
+    } else if (users.length > 0 && this.settings.passLogin) session.logInByCertificate(users);
     return session;
   }
 
@@ -178,10 +187,12 @@ class Worker implements SessionHost, ProxyCore {
 
   *#stop(): Task<void> {
     yield* this.#left(this.settings.drainSeconds * 1000);
-    for (const session of this.#sessions) session.onFinished();
+    this.#isDrained = true;
+    for (const session of this.#sessions) session.shutDown();
     yield* this.#left(LAST_REPLIES_TIMEOUT_MS);
-    for (const { connection } of this.#sessions) connection.destroy();
     this.cluster.stop();
+    yield* this.#left(LAST_ERRORS_TIMEOUT_MS);
+    for (const { connection } of this.#sessions) connection.destroy();
   }
 
   /** Ends when all clients have left, or after a time. */

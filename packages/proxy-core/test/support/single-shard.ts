@@ -22,6 +22,13 @@ export function switchMode({ cluster }: VirtualProxy, mode: 'ON' | 'OFF'): void 
   expect(cluster.call(0, 'CLUSTER', 'SINGLE-SHARD', mode)).toBe('OK');
 }
 
+/** Makes a replica the primary. */
+export function promote({ cluster }: VirtualProxy, node: number, ...options: string[]): void {
+  expect(cluster.call(node, 'CLUSTER', 'FAILOVER', ...options)).toBe('OK');
+  cluster.advance(1000);
+  expect((cluster.call(node, 'ROLE') as Reply[])[0]).toEqual(new TextEncoder().encode('master'));
+}
+
 /** Sends the lines as one pipeline, and returns their replies. */
 export function replies(client: VirtualClient, ...lines: string[]): Reply[] {
   for (const line of lines) client.send(...line.split(' '));

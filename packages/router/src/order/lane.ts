@@ -89,6 +89,8 @@ export class PendingRequest extends ReplyPlace {
   /** The node that has closed the connection of an attempt, and how often no other request can have been the cause. */
   droppedBy: ClusterNode | null = null;
   blameCount = 0;
+  /** How often a node has fallen silent while it had this request. */
+  stallCount = 0;
   nextInLane: PendingRequest | null = null;
   previousInLane: PendingRequest | null = null;
 
@@ -126,6 +128,8 @@ export class Lane {
   stuckSinceMs: number | null = null;
   /** Whether a refused request must not be executed after one that is in flight. */
   isOrderAtRisk = false;
+  /** Whether the reads in flight are sent again, because their node has refused an earlier write and serves reads. */
+  repeatsReads = false;
   /** Whether requests are sent one at a time: after an interruption or a request that goes alone, until the owner of the slot has executed one. */
   isCareful = false;
   #last: PendingRequest | null = null;

@@ -26,7 +26,7 @@ import { ReplyMerger } from '../commands/reply-merger.ts';
 import type { Route } from '../commands/slot-finder.ts';
 import type { SplitCommand } from '../commands/split-command.ts';
 import { RouterError } from '../errors.ts';
-import { type Hazard, hazardOf } from '../redirections/hazard.ts';
+import { type Hazard, hazardOf, mayHaveStoppedNode } from '../redirections/hazard.ts';
 import { type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
@@ -261,6 +261,24 @@ export class RequestRouter {
     this.#advance(nowMs, pending.lane);
   }
 
+  /** Like {@link replied}, for an error such as NOREPLICAS: the node serves reads, but no writes for now. The write waits. */
+  writeRefused(
+    nowMs: number,
+    request: RoutedRequest,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
+    const pending = request as PendingRequest;
+    const { lane } = pending;
+    lane.inFlight--;
+    // The reads of a pipeline succeed, which must not renew the patience of the writes between them.
+    if (pending.wait === null) lane.stuckSinceMs ??= pending.sinceMs;
+    this.#refused(nowMs, pending, 'clusterDown', bytes, start, end);
+    lane.repeatsReads = lane.isInterrupted;
+    this.#advance(nowMs, lane);
+  }
+
   /**
    * Like {@link replied}, but the client gets the reply even if it looks like a refusal. Use it for a script that has run: its
    * errors can have any text.
@@ -273,8 +291,7 @@ export class RequestRouter {
     end: number,
   ): void {
     const pending = request as PendingRequest;
-    this.#noteExecuted(pending);
-    this.#answer(pending, bytes, start, end);
+    if (this.#noteExecuted(pending)) this.#answer(pending, bytes, start, end);
     this.#advance(nowMs, pending.lane);
   }
 
@@ -286,18 +303,22 @@ export class RequestRouter {
       this.executed(nowMs, request, bytes, 0, bytes.length);
       return;
     }
-    this.#noteExecuted(pending);
-    pending.lane.remove(pending);
-    pending.client.answerInParts(pending, parts);
+    if (this.#noteExecuted(pending)) {
+      pending.lane.remove(pending);
+      pending.client.answerInParts(pending, parts);
+    }
     this.#advance(nowMs, pending.lane);
   }
 
-  #noteExecuted(request: PendingRequest): void {
+  /** Returns whether the reply counts. */
+  #noteExecuted(request: PendingRequest): boolean {
     const { lane } = request;
     lane.inFlight--;
+    if (lane.repeatsReads && request.isRead) return false;
     if (!request.isAsking) lane.isCareful = false;
     if (request === lane.first) lane.stuckSinceMs = null;
     this.#failOvertaken(lane, request);
+    return true;
   }
 
   /**
@@ -330,7 +351,7 @@ export class RequestRouter {
    * The connection of a request broke before the reply. `wasSent` is false if no byte of the request was written. Report all
    * requests of the connection, in the order in which they were sent.
    *
-   * Set `hasStalled` if the node had fallen silent before. Any request that it had may be the cause, so a read that can take long fails.
+   * Set `hasStalled` if the node had fallen silent before. Any request that it had may be the cause, so a read can fail: see {@link Hazard}.
    */
   lost(nowMs: number, request: RoutedRequest, wasSent: boolean, hasStalled: boolean = false): void {
     const pending = request as PendingRequest;
@@ -344,10 +365,11 @@ export class RequestRouter {
     this.#effects.refresh(lane.node ?? undefined);
     if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
     const hazard = command === null ? pending.hazard : hazardOf(command);
+    if (wasSent && hasStalled) pending.stallCount++;
     if (wasSent && !isRead) {
       this.#failOvertaken(lane, pending);
       this.#fail(pending, LOST);
-    } else if (wasSent && (hazard === 'crash' || (hazard === 'stall' && hasStalled))) {
+    } else if (wasSent && mayHaveStoppedNode(hazard, pending.stallCount)) {
       this.#fail(pending, `${LOST}. It is not repeated, because it may have stopped the node`);
     } else if (!this.#postpone(nowMs, pending, 'noReply')) {
       const cause = causeOf(this.#effects.obstacle?.(lane.node));
@@ -377,6 +399,7 @@ export class RequestRouter {
       if (lane.inFlight > 0 || nowMs < lane.retryMs) return;
       lane.isInterrupted = false;
       lane.isOrderAtRisk = false;
+      lane.repeatsReads = false;
       lane.isCareful = true;
       lane.next = lane.first;
       if (lane.client.hasLeft && lane.isDelayed) {

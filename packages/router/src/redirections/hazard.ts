@@ -7,18 +7,26 @@ import { type Command, CommandFlag } from '@slotmesh/command-table';
  * What a read can do to a node:
  *
  * - `none`: it takes little time whatever the data is, or it only tells something about the node.
- * - `stall`: it can take any time, such as a script, LCS or HGETALL.
+ * - `slow`: its time grows with its data or its reply, as with HGETALL. It is rarely the cause, so it is repeated after one silent node.
+ * - `stall`: it can take any time even with little data, such as a script or LCS.
  * - `crash`: it runs the code of an extension or a module, which can also end the process.
  */
-export type Hazard = 'none' | 'stall' | 'crash';
+export type Hazard = 'none' | 'slow' | 'stall' | 'crash';
 
 /** Modules that are part of the servers. */
 const BUILT_IN_MODULES = /^(json|bf)\./;
+
+/** Whether a read whose connection broke must not be repeated. `stallCount`: how often a node has fallen silent with it. */
+export function mayHaveStoppedNode(hazard: Hazard, stallCount: number): boolean {
+  if (hazard === 'none') return false;
+  return hazard === 'crash' || stallCount > (hazard === 'slow' ? 1 : 0);
+}
 
 /** What the command can do to a node, if it is a read. */
 export function hazardOf({ flags, facts, fullName }: Command): Hazard {
   // The command of an extension that runs others lacks the flag `module`.
   if (facts.tips?.includes('runs_commands')) return 'crash';
-  if (facts.flags?.includes('module')) return BUILT_IN_MODULES.test(fullName) ? 'stall' : 'crash';
-  return flags & CommandFlag.readonly && !(flags & CommandFlag.fast) ? 'stall' : 'none';
+  if (facts.flags?.includes('module')) return BUILT_IN_MODULES.test(fullName) ? 'slow' : 'crash';
+  if (!(flags & CommandFlag.readonly) || flags & CommandFlag.fast) return 'none';
+  return flags & CommandFlag.script || fullName === 'lcs' ? 'stall' : 'slow';
 }

@@ -59,6 +59,7 @@ const ONLY_TELLING: ReadonlySet<string> = new Set([
   ...['acl|cat', 'acl|whoami', 'command', 'config|get', 'info', 'lastsave', 'module|list'],
   ...['function|dump', 'function|list', 'function|stats', 'pubsub', 'script|exists', 'time'],
   ...['cluster|countkeysinslot', 'cluster|getkeysinslot', 'cluster|keyslot'],
+  'acl|getuser',
   // On a new connection it begins again.
   'watch',
 ]);
