@@ -1,6 +1,7 @@
 // The connection to this server's primary. At most one is open, for as long as the rules of replication want it.
 
 import type { PrimaryAddress } from '@slotmesh/replication';
+import { type LinkId, NO_LINK, NO_NODE } from '@slotmesh/topology';
 import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
 import { OutputQueue } from '../runtime/output-queue.ts';
 import type { Turn } from '../runtime/turn.ts';
@@ -12,6 +13,8 @@ const SHARED_BYTES: number = 32 * 1024;
  * a restart that primary waits for its replicas only a node timeout and 3 s.
  */
 const MEMBER_GRACE_MS = 2000;
+/** The kernel repeats a lost SYN after ever longer pauses. So an attempt also ends this long after the bus has found the member again. */
+const STALE_ATTEMPT_MS = 250;
 
 export interface PrimaryLinkListener {
   linkUp(link: number): void;
@@ -42,6 +45,8 @@ export class PrimaryLink {
   #open: OpenLink | null = null;
   #shared: Uint8Array = new Uint8Array(0);
   #sharedUsed = 0;
+  /** The link of the bus on which the primary was last seen to answer. */
+  #busLink: LinkId = NO_LINK;
 
   constructor(parts: PrimaryLinkParts) {
     this.#parts = parts;
@@ -68,15 +73,46 @@ export class PrimaryLink {
       },
     };
     const expected = this.#parts.expectedAt?.(target) ?? null;
+    let isAccepted = false;
+    const accepted = (): void => {
+      isAccepted = true;
+    };
     const address = { host: target.host, port: target.port };
     const connection =
       expected === null
         ? host.network.connect(address, handler)
-        : connectToMember(host, address, expected, handler);
+        : connectToMember(host, address, { ...expected, accepted }, handler);
     const nodeTimeoutMs = expected?.members.core.options.nodeTimeoutMs ?? Number.POSITIVE_INFINITY;
     const timeoutMs = Math.min(connectTimeoutMs(), nodeTimeoutMs + MEMBER_GRACE_MS);
-    const timer = host.time.after(timeoutMs, () => connection.destroy());
+    const deadline = host.time.after(timeoutMs, () => connection.destroy());
+    const watch = expected && this.#watchReturn(expected, () => isAccepted || connection.destroy());
+    const timer = {
+      cancel: (): void => {
+        deadline.cancel();
+        watch?.cancel();
+      },
+    };
     this.#open = { number, connection, output: new OutputQueue(turn, connection), timer };
+  }
+
+  /** Calls `returned` soon after the member has answered on a new link of the bus. */
+  #watchReturn({ members: { topology }, id }: ExpectedPeer, returned: () => void): Timer {
+    const { time } = this.#parts.host;
+    const answeringLink = (): LinkId => {
+      const node = topology.find(id ?? '');
+      return node === NO_NODE || topology.pingSentMs(node) !== 0
+        ? NO_LINK
+        : topology.outboundLink(node);
+    };
+    this.#busLink = answeringLink() === NO_LINK ? this.#busLink : answeringLink();
+    const look = (): void => {
+      const link = answeringLink();
+      const isNew = link !== NO_LINK && link !== this.#busLink;
+      if (isNew) this.#busLink = link;
+      timer = time.after(STALE_ATTEMPT_MS, isNew ? returned : look);
+    };
+    let timer = time.after(STALE_ATTEMPT_MS, look);
+    return { cancel: () => timer.cancel() };
   }
 
   /** Short chunks share a buffer, because allocating one for each would take a twentieth of a replica's time. */

@@ -7,7 +7,7 @@ import { surroundings } from '../support/surroundings.ts';
 
 const PRIMARY = { host: '10.0.0.9', port: 7000 };
 
-function primaryLink() {
+function primaryLink(more = {}) {
   const { time, hostTime, guard } = surroundings();
   const opened: { connection: StubConnection; handler: ConnectionHandler }[] = [];
   const network = {
@@ -27,6 +27,7 @@ function primaryLink() {
       linkDown: (number) => events.push(`${number} down`),
     },
     connectTimeoutMs: () => 1000,
+    ...more,
   });
   return { time, link, opened, events };
 }
@@ -68,4 +69,23 @@ it('gives an attempt to connect up after its time, and keeps a link that is open
   opened[1].handler.onOpened?.();
   time.advance(1000);
   expect(opened[1].connection.state).toBe('open');
+});
+
+it('gives up an attempt whose first packet was lost, once for each return of the primary on the bus', () => {
+  let pingSentMs = 1;
+  const topology = { find: () => 1, pingSentMs: () => pingSentMs, outboundLink: () => 2 };
+  const members = { topology, core: { options: { nodeTimeoutMs: 60_000 } } };
+  const { time, link, opened } = primaryLink({
+    connectTimeoutMs: () => 60_000,
+    expectedAt: () => ({ members, id: 'a', credentials: [] }),
+  });
+  link.connect(1, PRIMARY);
+  time.advance(5000);
+  expect(opened[0].connection.state).not.toBe('destroyed');
+  pingSentMs = 0;
+  time.advance(1000);
+  expect(opened[0].connection.state).toBe('destroyed');
+  link.connect(2, PRIMARY);
+  time.advance(5000);
+  expect(opened[1].connection.state).not.toBe('destroyed');
 });
