@@ -919,6 +919,9 @@ importers:
       '@msgpack/msgpack':
         specifier: ^3.1.3
         version: 3.1.3
+      '@slotmesh/aof':
+        specifier: workspace:^
+        version: link:../aof
       '@slotmesh/cluster-bus':
         specifier: workspace:^
         version: link:../cluster-bus

@@ -151,6 +151,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'slot-migration',
         'operator',
         'rdb',
+        'aof',
         'rest',
       ],
       pure: true,

@@ -22,6 +22,9 @@ import { forJoin, joinFault, withJoinRows } from './join-runs/settings.ts';
 import { CLIENT_VIEW_RULES } from './judge/rules.ts';
 import type { ActorSetting, Judge, SimulationOptions } from './options.ts';
 import type { Phases } from './phases.ts';
+import { RecommendedRun } from './recommended-runs/recommended-run.ts';
+import { RECOMMENDED_RULES } from './recommended-runs/rules.ts';
+import { forRecommended, withRecommendedRows } from './recommended-runs/settings.ts';
 import type { JudgeSettings, Registry } from './registry.ts';
 import type { Story } from './story.ts';
 import { ClusterWorld } from './world/cluster-world.ts';
@@ -63,7 +66,9 @@ export interface JudgedRun {
   audit(phases: Phases): Story;
 }
 
-export const JUDGES: Readonly<Record<Judge | 'join' | 'import' | 'year', JudgeEntry>> = {
+export const JUDGES: Readonly<
+  Record<Judge | 'join' | 'import' | 'year' | 'recommended', JudgeEntry>
+> = {
   nodes: {
     rules: CUSTODY_RULES,
     settings: (drawn, given) => ({ ...drawn, ...given }),
@@ -101,6 +106,13 @@ export const JUDGES: Readonly<Record<Judge | 'join' | 'import' | 'year', JudgeEn
     settings: forImport,
     start: (world) => new ImportRun(withServers(world)),
   },
+  recommended: {
+    rules: RECOMMENDED_RULES,
+    tables: withRecommendedRows,
+    settings: forRecommended,
+    drawFault: joinFault,
+    start: (world) => new RecommendedRun(withServers(world)),
+  },
   year: {
     rules: YEAR_RULES,
     tables: withYearRows,
@@ -110,9 +122,10 @@ export const JUDGES: Readonly<Record<Judge | 'join' | 'import' | 'year', JudgeEn
   },
 };
 
-/** `join`, `import` and `year` are options of their own, because released programs rely on the values of `judge`. */
+/** `join`, `import`, `year` and `recommended` are options of their own, because released programs rely on the values of `judge`. */
 export function judgeOf(options: Partial<SimulationOptions>): JudgeEntry {
   if (options.year) return JUDGES.year;
+  if (options.recommended) return JUDGES.recommended;
   if (options.import) return JUDGES.import;
   return JUDGES[options.join ? 'join' : (options.judge ?? 'nodes')];
 }

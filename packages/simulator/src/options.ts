@@ -82,6 +82,14 @@ export interface SimulationOptions {
   readonly year?: 'store' | 'cache';
   /** The length of that year; default: 365. */
   readonly days?: number;
+  /** In place of a `judge`: a setup of the manual, with a preset, `--join`, a password, a secret and the proxy. `cache` chooses the preset. */
+  readonly recommended?: boolean;
+  /** In such a run: the longest time that one load, snapshot or rewrite takes, virtual ms. */
+  readonly workMs?: number;
+  /** In such a run: the cluster has some keys, a key in every slot, or a full memory. */
+  readonly fill?: 'some' | 'slots' | 'memory';
+  /** In such a run: what happens after the cluster has healed, by the names in docs/recommended.md. */
+  readonly incidents?: readonly string[];
   readonly nodes: number;
   /** The only node runs without cluster mode. The judge `disk` sets it. */
   readonly standalone?: boolean;
@@ -105,9 +113,9 @@ export interface SimulationOptions {
   readonly durable?: boolean;
   /** The cluster is a single shard, and clients cross slots. By default in half of the configured runs of the judge `durable` with one shard. */
   readonly singleShard?: boolean;
-  /** The shards of the judge `durable` evict keys, and their data are disposable. No seed draws it. */
+  /** The shards of the judge `durable` evict keys, and their data are disposable. Only `recommended` runs draw it. */
   readonly cache?: boolean;
-  /** The judge `durable` also has clients of the HTTP gateway. No seed draws it. */
+  /** The judge `durable` also has clients of the HTTP gateway. All `recommended` runs have them. */
   readonly http?: boolean;
   /** The seed draws directives, limits and settings of the proxy, and the run ends with a restart: docs/configuration.md. */
   readonly configured?: boolean;
@@ -159,6 +167,10 @@ export const OPTION_RULES: OptionRules<SimulationOptions> = {
   import: option.flag,
   year: option.oneOf(['store', 'cache']),
   days: option.amount,
+  recommended: option.flag,
+  workMs: option.amount,
+  fill: option.oneOf(['some', 'slots', 'memory']),
+  incidents: option.object,
   standalone: option.flag,
   codec: option.flag,
   secret: option.flag,

@@ -7,6 +7,8 @@ import { drawActor } from './driver.ts';
 import { judgeOf } from './judges.ts';
 import { type Assumption, OPTION_RULES, type SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
+import { incidentsOf } from './recommended-runs/incidents.ts';
+import { WORK_MS_MAX } from './recommended-runs/settings.ts';
 import { REGISTRY, type Registry } from './registry.ts';
 import { SECRET_FAULT_NAMES } from './world/directives.ts';
 import { DAYS_MIN, YEAR_DAYS } from './year-runs/calendar.ts';
@@ -143,6 +145,10 @@ export interface Settings
       | 'import'
       | 'year'
       | 'days'
+      | 'recommended'
+      | 'workMs'
+      | 'fill'
+      | 'incidents'
       | 'nodes'
       | 'voters'
       | 'faultyMs'
@@ -203,7 +209,12 @@ export function optionsWith(
   };
   // These judges make all other nodes replicas.
   const hasShards =
-    given.judge === 'disk' || given.judge === 'durable' || given.join || given.import || given.year;
+    given.judge === 'disk' ||
+    given.judge === 'durable' ||
+    given.join ||
+    given.import ||
+    given.year ||
+    given.recommended;
   const shards = hasShards && voters !== undefined && { voters };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster, ...shards }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
@@ -212,6 +223,7 @@ export function optionsWith(
     throw new SettingsError("only the judge 'clients' uses several databases");
   }
   checkYear(settings, drawn);
+  checkRecommended(settings, drawn);
   if (drawn.join && (drawn.judge !== undefined || drawn.configured)) {
     throw new SettingsError("'join' has a judge of its own, and draws no configuration");
   }
@@ -224,7 +236,8 @@ export function optionsWith(
   }
   if (given.http && (!isDurable || given.cache))
     throw new SettingsError("'http' needs the judge 'durable', without a cache");
-  if (given.cache && !isDurable) throw new SettingsError("a cache needs the judge 'durable'");
+  if (given.cache && !isDurable && !drawn.recommended)
+    throw new SettingsError("a cache needs the judge 'durable'");
   if (given.singleShard && !(isDurable && drawn.voters === 1)) {
     throw new SettingsError("a single shard needs the judge 'durable', and one voter");
   }
@@ -265,6 +278,26 @@ function checkYear(settings: Settings, { year, days }: SimulationOptions): void 
     ([name, value]) => value !== undefined && !allowed.includes(name),
   );
   if (other) throw new SettingsError(`'year' and '${other[0]}' exclude each other`);
+}
+
+/** The flags of the manual decide what other settings would. */
+function checkRecommended(settings: Settings, drawn: SimulationOptions): void {
+  const own = ['workMs', 'fill', 'incidents'];
+  const given = Object.entries(settings).filter(([, value]) => value !== undefined);
+  if (!drawn.recommended) {
+    const stray = given.find(([name]) => own.includes(name));
+    if (stray) throw new SettingsError(`'${stray[0]}' needs 'recommended'`);
+    return;
+  }
+  const actors = ['faults', 'operators', 'workloads', 'masked', 'faultyMs'];
+  const allowed = ['recommended', 'cache', 'voters', 'codec', 'inlineWrites', ...own, ...actors];
+  const other = given.find(([name]) => !allowed.includes(name));
+  if (other) throw new SettingsError(`'recommended' and '${other[0]}' exclude each other`);
+  checkRange('the time of slow work in ms', drawn.workMs, 0, WORK_MS_MAX);
+  chosen('incident', incidentsOf(drawn.cache), drawn.incidents ?? []);
+  if (drawn.fill !== 'some' && drawn.voters > 1) {
+    throw new SettingsError(`the fill '${drawn.fill}' needs one voter`);
+  }
 }
 
 /** Those of these names, in the table's order. */

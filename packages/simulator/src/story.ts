@@ -6,7 +6,7 @@ import type { Wait } from './liveness/drill.ts';
 import type { World } from './world/contract.ts';
 
 /** Virtual time between two checks of a condition. */
-const LOOK_EVERY_MS = 200;
+export const LOOK_EVERY_MS = 200;
 
 /** Yields a pause, a condition, or a function that calls back. */
 export type Story<T = void> = Generator<Wait | ((resume: () => void) => void), T>;

@@ -22,6 +22,15 @@ export type SlicedWriter = Pick<
   'length' | 'writtenKeys' | 'isHurried' | 'step' | 'take' | 'recycle' | 'close'
 >;
 
+/** The clock by which snapshots are made. A simulation can make a small snapshot as slow as a large one. */
+interface SnapshotTime extends HostTime {
+  slowDown?(source: ByteSource): ByteSource;
+}
+
+export function atPaceOf(time: SnapshotTime, source: ByteSource): ByteSource {
+  return time.slowDown?.(source) ?? source;
+}
+
 export class SnapshotSource implements ByteSource {
   pauseMs = 0;
   readonly #writer: SlicedWriter;

@@ -4,7 +4,7 @@
 import type { DatasetWriter } from '@slotmesh/commands/internal';
 import type { SnapshotContent } from '@slotmesh/replication';
 import type { ReplicationInput } from '@slotmesh/replication/internal';
-import { SnapshotReader, SnapshotSource } from '../persistence/snapshot-source.ts';
+import { atPaceOf, SnapshotReader, SnapshotSource } from '../persistence/snapshot-source.ts';
 import type { Host, HostTime, PieceReader, TemporaryFile } from '../runtime/host.ts';
 
 /** Bytes that may wait for the disk before the snapshot goes on. */
@@ -51,7 +51,8 @@ export class SnapshotSender {
   /** Takes the snapshot now, and sends it from then on. */
   start(snapshot: number, framing: 'eof' | 'length', content: SnapshotContent): void {
     const { host, time, open, input, dataPath, keyDelayMs } = this.#parts;
-    const pieces = new SnapshotReader(new SnapshotSource(open(content), time, keyDelayMs), time);
+    const source = atPaceOf(time, new SnapshotSource(open(content), time, keyDelayMs));
+    const pieces = new SnapshotReader(source, time);
     const sending: Sending = { snapshot, pieces, file: null, isWaiting: false };
     this.#sending = sending;
     input({ kind: 'snapshotStarted', snapshot });

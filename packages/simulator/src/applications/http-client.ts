@@ -18,12 +18,17 @@ export class HttpClient {
   hasRepeated = false;
   readonly #session: RestSession;
 
-  constructor(open: (handler: ConnectionHandler) => Connection, repeatsWrites: boolean) {
+  constructor(
+    open: (handler: ConnectionHandler) => Connection,
+    repeatsWrites: boolean,
+    password?: string,
+  ) {
     const onRepeat = (): void => {
       this.hasRepeated = true;
     };
     const gateway = new RestGateway({ token: TOKEN, ...(repeatsWrites && { onRepeat }) });
     this.#session = gateway.openSession({
+      ...(password !== undefined && { login: () => [password] }),
       connect(replies) {
         const connection = open({ onData: replies.write, onClosed: replies.close });
         return {

@@ -11,6 +11,7 @@ import { drawLimits } from '../configuration/draws.ts';
 import type { Dice } from '../random.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
+import { passwordOf } from '../world/directives.ts';
 import { NodeProcess } from '../world/node-host.ts';
 import { Line, type LineEvents } from './line.ts';
 
@@ -46,9 +47,9 @@ export function startProxy(
     port,
     memoryBudgetBytes: drawLimits(world.options).memoryBudgetBytes,
     settings: {
-      ...settings,
       cluster: world.nodes.map(({ place }) => place),
       nodeTimeoutSeconds: Math.ceil(world.options.cluster.nodeTimeoutMs / 1000),
+      ...settings,
     },
     log: (line) => world.note('proxy', line),
   });
@@ -60,7 +61,15 @@ export type Connect = (to: Place, events?: LineEvents) => Line;
 /** Starts the machine of the applications. */
 export function clientMachine(world: ClusterWorld): Connect {
   const open = clientSockets(world);
-  return (to, events) => new Line((handler) => open(to, handler), events);
+  const password = passwordOf(world.options);
+  return (to, events) => {
+    const line = new Line((handler) => open(to, handler), events);
+    if (password === undefined) return line;
+    line.send([['AUTH', password]], (replies) => {
+      if (replies?.[0] !== 'OK') line.leave();
+    });
+    return line;
+  };
 }
 
 /** The same, for applications that read the bytes themselves. */

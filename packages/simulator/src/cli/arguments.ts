@@ -105,6 +105,7 @@ function flag(name: string, help: string, kind?: Kind, setting?: keyof Settings)
 const NODES = whole(1, NODES_MAX);
 const JUDGE = word('WHO', { nodes: 'nodes', clients: 'clients', disk: 'disk', durable: 'durable' });
 const PRESET = word('PRESET', { store: 'store', cache: 'cache' });
+const FILL = word('WHAT', { some: 'some', slots: 'slots', memory: 'memory' });
 const START = word('HOW', { meet: 'meet', files: 'files' });
 
 /** By the titles in the help. */
@@ -126,6 +127,25 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       JUDGE,
       'judge',
     ),
+    flag(
+      'recommended',
+      "'on', in place of --judge: a preset, --join, logins and the proxy",
+      SWITCH,
+      'recommended',
+    ),
+    flag(
+      'work-ms',
+      'for --recommended: the longest load, snapshot or rewrite',
+      whole(0, undefined, 'MS'),
+      'workMs',
+    ),
+    flag('fill', "for --recommended: 'some' keys, all 'slots', or all 'memory'", FILL, 'fill'),
+    flag(
+      'incidents',
+      "for --recommended: exactly these after the faults, or 'none'",
+      NAMES,
+      'incidents',
+    ),
     flag('durable', "'off': --judge durable without the mode, which must fail", SWITCH, 'durable'),
     flag(
       'single-shard',
@@ -133,7 +153,12 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       SWITCH,
       'singleShard',
     ),
-    flag('cache', "'on': --judge durable with eviction and without data files", SWITCH, 'cache'),
+    flag(
+      'cache',
+      "'on': --judge durable or --recommended with eviction and without data files",
+      SWITCH,
+      'cache',
+    ),
     flag('http', "'on': --judge durable with clients of the HTTP gateway", SWITCH, 'http'),
     flag('join', "'on', in place of --judge: a cluster that runs itself", SWITCH, 'join'),
     flag('import', "'on', in place of --judge: imports and Sentinel clients", SWITCH, 'import'),
@@ -194,6 +219,7 @@ const allBut = (...names: string[]): string[] =>
 const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   seed: ['seeds', 'minutes', 'from', 'until-failure', 'script', 'lost-writes'],
   script: allBut('script', 'export', 'mutant'),
+  recommended: ['lost-writes'],
   year: ['shrink', 'lost-writes'],
   replay: allBut('replay', 'mutant', 'brief', 'quiet'),
   'lost-writes': ['trace', 'minutes', 'until-failure', 'shrink', 'export', 'mutant'],

@@ -3,6 +3,7 @@
 import { type LogEvent, logEvents, logLine } from '../event-log.ts';
 import { JUDGES } from '../judges.ts';
 import type { SimulationOptions } from '../options.ts';
+import { INCIDENTS } from '../recommended-runs/incidents.ts';
 import { RunRecorder } from '../recording.ts';
 import { REGISTRY } from '../registry.ts';
 import { ScriptError } from '../script/grammar.ts';
@@ -12,7 +13,8 @@ import { type Attempt, attempt, shrink } from '../shrink.ts';
 import { type Failure, type RunResult, Simulation, type SimulationParts } from '../simulation.ts';
 import { type Arguments, COMMAND, commandFor, FLAG_GROUPS, UsageError } from './arguments.ts';
 import { breathe, type Output, openOutput, readText } from './output.ts';
-import { runPool, type SeedTask, tasksOf, threadsFor } from './pool.ts';
+import { runPool, threadsFor } from './pool.ts';
+import { searchTasks } from './search-tasks.ts';
 import { Totals } from './totals.ts';
 
 export interface Context {
@@ -37,6 +39,7 @@ Exit code: 0 = no failure, 1 = a failure, 2 = the command line is wrong.`;
 const EXAMPLES = `
 Examples
   ${COMMAND} --seeds 1000                     search
+  ${COMMAND} --seeds 1000 --recommended on    only the runs of the recommended setups
   ${COMMAND} --seeds 1000 --judge clients     only the runs with every command and the proxy
   ${COMMAND} --seeds 1000 --judge disk        only the runs with append-only files
   ${COMMAND} --seeds 1000 --judge durable     only the runs with durable writes
@@ -70,12 +73,15 @@ export function helpText(): string {
   const ofJudges = Object.entries(JUDGES).flatMap(([name, judge]) => {
     const { faults, operators, invariants } = judge.tables?.(REGISTRY) ?? REGISTRY;
     const flag =
-      { join: '--join on', import: '--import on', year: '--year' }[name] ?? `--judge ${name}`;
+      { join: '--join on', import: '--import on', year: '--year', recommended: '--recommended on' }[
+        name
+      ] ?? `--judge ${name}`;
     const actors = named([...faults, ...operators].filter(isOwn));
     const rules = [...Object.entries(judge.rules), ...named(invariants.filter(isOwn))];
     return [...table(`Faults and actions of ${flag}`, actors), ...table(`Rules of ${flag}`, rules)];
   });
-  return [HEAD, ...flags, EXAMPLES, ...general, ...ofJudges].join('\n');
+  const incidents = table('Incidents of --recommended on', named(INCIDENTS));
+  return [HEAD, ...flags, EXAMPLES, ...general, ...ofJudges, ...incidents].join('\n');
 }
 
 // ---- a script --------------------------------------------------------------------------------------------------------
@@ -160,6 +166,7 @@ export async function runOne(
 
 function summary(result: RunResult): string[] {
   const { seed, nodes, cluster, faults, operators, masked } = result.options;
+  const { recommended, cache, fill, workMs } = result.options;
   const names = faults.map(({ name }) => name).join(' ') || 'none';
   const leftOut = masked.length === 0 ? '' : `; ${masked.length} strikes left out`;
   const converged = result.convergedMs === null ? 'not reached' : `${result.convergedMs} ms`;
@@ -167,6 +174,9 @@ function summary(result: RunResult): string[] {
   return [
     '',
     `seed ${seed}: ${nodes} nodes, node timeout ${cluster.nodeTimeoutMs} ms`,
+    ...(recommended
+      ? [`preset ${cache ? 'cache' : 'store'}, fill: ${fill}, work of up to ${workMs} ms`]
+      : []),
     `faults: ${names}; operators: ${operators.actions.join(' ') || 'none'}${leftOut}`,
     `${(result.simulatedMs / 1000).toFixed(1)} simulated seconds, ${size}; agreement after the faults: ${converged}`,
     `hash ${result.hash}`,
@@ -198,7 +208,6 @@ export async function runSearch(context: Context): Promise<boolean> {
   const startMs = performance.now();
   const endMs = startMs + (minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   const jobs = threadsFor(seeds, given.jobs);
-  const kinds = kindsOfRuns(context);
   let firstFailed = settings;
   const progressLine = (): string => {
     const of = (max = Infinity): string => (max === Infinity ? '' : ` of ${max}`);
@@ -209,7 +218,7 @@ export async function runSearch(context: Context): Promise<boolean> {
   };
   await runPool({
     jobs,
-    tasks: tasksOf(kinds, { from, seeds, endMs }),
+    tasks: searchTasks({ settings, base }, { from, seeds, endMs }),
     done: (result, task) => {
       const { failure, options } = result;
       if (totals.failures.length === 0) firstFailed = task.settings;
@@ -237,19 +246,6 @@ export async function runSearch(context: Context): Promise<boolean> {
     await runOne(context, seed, smaller, 'none');
   }
   return false;
-}
-
-/** The settings of the runs of each seed. A search without any has all judges. */
-function kindsOfRuns({ given: { settings }, base }: Context): Omit<SeedTask, 'seed'>[] {
-  const isOpen = Object.keys({ ...settings, ...base }).length === 0;
-  const others: Settings[] = [
-    { judge: 'clients' },
-    { judge: 'disk' },
-    { judge: 'durable' },
-    { join: true },
-    { import: true },
-  ];
-  return [settings, ...(isOpen ? others : [])].map((one) => ({ settings: one, base }));
 }
 
 // ---- a smaller run ---------------------------------------------------------------------------------------------------

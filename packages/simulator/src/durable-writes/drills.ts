@@ -41,8 +41,8 @@ export function startDrill(world: World, primary: SimNode, dice: Dice): Drill | 
 }
 
 /** Until a member that does not answer is dropped: two ticks, and the time until the next probe and its next check. */
-function stallMs({ options }: World): number {
-  const timeoutMs = Number(options.directives?.['cluster-durable-timeout']);
+function stallMs({ options, nodes }: World): number {
+  const timeoutMs = (nodes[0] as SimulatedNode).server.config.number('cluster-durable-timeout');
   return slowest(options, timeoutMs + options.cluster.nodeTimeoutMs / 5 + 400);
 }
 

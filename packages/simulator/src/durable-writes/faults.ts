@@ -5,6 +5,7 @@ import { apart, holdRoutes, type Route } from '../faults/cuts.ts';
 import { type Fault, fault, namesOf, type Strike, startAll, timeouts } from '../faults/fault.ts';
 import { pauseAll } from '../faults/processes.ts';
 import type { RecordedWorld } from '../history/history.ts';
+import { canSpareVolume } from '../join-runs/faults.ts';
 import { isLive, restartLater } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
 import { Timers } from '../story.ts';
@@ -164,8 +165,10 @@ export const DURABLE_FAULTS: readonly Fault[] = [
     'a node of a shard crashes, and may lose its files; often another one follows',
     ({ world, dice, timers, primary, replicas }) => {
       const [first, second] = dice.shuffle([primary, ...replicas]);
+      // Nobody accepts a loss in a recommended setup, so the last copy has to stay.
+      const mayLose = !world.options.recommended || canSpareVolume(world, first as SimulatedNode);
       const restart = timers.atStop(crash(world, [first], dice));
-      if (dice.chance(0.3)) first.loseDataFile();
+      if (dice.chance(0.3) && mayLose) first.loseDataFile();
       const forMs = timeouts(world, dice, 0.005, 3);
       if (second === undefined || dice.chance(0.5)) return { what: `${first.index}`, forMs };
       const laterMs = forMs + timeouts(world, dice, 0.005, 1);

@@ -10,6 +10,7 @@ import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { isInDoubt } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
+import { passwordOf } from '../world/directives.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
 import { primaryOf } from './shards.ts';
 
@@ -48,7 +49,7 @@ export class HttpTraffic {
     this.#connect = clientMachine(world);
     this.#clients = Array.from(
       { length: CLIENTS },
-      (_, i) => new HttpClient((handler) => open(PROXY, handler), i > 0),
+      (_, i) => new HttpClient((handler) => open(PROXY, handler), i > 0, passwordOf(world.options)),
     );
   }
 
@@ -109,7 +110,7 @@ export class HttpTraffic {
     }
     countUp(this.outcomes, 'judged requests', requests.length);
     for (const request of requests) {
-      const verdict = verdictOf(request, elements);
+      const verdict = verdictOf(request, elements, this.#world.options.cache === true);
       if (verdict !== null) this.#fail(`${verdict}: ${JSON.stringify(request)}`);
     }
   }
@@ -122,6 +123,7 @@ export class HttpTraffic {
 function verdictOf(
   { isTransaction, hasRepeated, values, results }: Request,
   elements: readonly unknown[],
+  isCache: boolean,
 ): Verdict {
   const counts = values.map((value) => elements.filter((one) => one === value).length);
   let lastLength = 0;
@@ -130,6 +132,8 @@ function verdictOf(
     if (counts[i] > (hasRepeated ? 2 : 1)) return `${value} was written ${counts[i]} times`;
     if (isTransaction && counts[i] !== counts[0]) return 'a transaction has run in part';
     if (error === undefined) {
+      // A cache may have dropped the list since.
+      if (isCache && counts[i] === 0) continue;
       const length = Number(result);
       if (elements[length - 1] !== value) return `${value} is not where its reply says`;
       if (length <= lastLength) return `${value} has overtaken an earlier write`;

@@ -58,6 +58,11 @@ export class RecordWatch implements Observer {
     this.#world = world;
   }
 
+  /** In a recommended setup no operator gives the promise up, so nothing excuses a loss. */
+  get #mayWaive(): boolean {
+    return !this.#world.options.recommended;
+  }
+
   settled(node: SimNode): void {
     this.#look(node);
     this.#renewPromises(node);
@@ -86,7 +91,7 @@ export class RecordWatch implements Observer {
     const { appendfsync, cache } = this.#world.options;
     const hasOtherSettings = this.#reconfigured.delete(node);
     for (const id of dataIdsOf(node)) this.#lasting.delete(id);
-    if (cache || (!hasStoppedCleanly && appendfsync !== 'always')) return;
+    if (cache || !this.#mayWaive || (!hasStoppedCleanly && appendfsync !== 'always')) return;
     // On a full disk the append-only file may lack its last offset.
     const isFull = saveError !== null || Number.isFinite(appendDisk.capacityBytes);
     // Data without a replication history cannot be recognized at the next start.
@@ -98,7 +103,7 @@ export class RecordWatch implements Observer {
   /** An operator can add slots to a node that knows no record of them. It serves them without their keys. */
   executed(_node: SimNode, command: OperatorCommand, { ok }: { readonly ok: boolean }): void {
     const { busySlots, guarantees } = this.#world.history;
-    if (!ok || command.kind !== 'addSlots') return;
+    if (!ok || command.kind !== 'addSlots' || !this.#mayWaive) return;
     const generations = chosenRecords(this.#world).map(({ generation }) => generation);
     for (const slot of busySlots.filter((one) => command.slots.includes(one))) {
       guarantees.waive(slot, Math.max(guarantees.periodOf(slot) ?? -1, ...generations));
@@ -168,7 +173,7 @@ export class RecordWatch implements Observer {
     if (proposal !== null && proposal !== last?.proposal) {
       world.note('proposes', describeRecord(world, proposal), node);
       // The shard may have got slots since the order was sent.
-      if (proposal.phase === 'off') waive(world, proposal);
+      if (proposal.phase === 'off' && this.#mayWaive) waive(world, proposal);
     }
     if (isLeading && record !== null && record !== last?.record) {
       if (world.options.cache) this.#checkStart(record);

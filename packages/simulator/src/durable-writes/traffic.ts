@@ -101,8 +101,9 @@ export class Traffic {
     const apart = world
       .upNodes()
       .filter((node) => !founders.some((one) => one === node || knows(node, one)));
-    if ([...world.strangers, ...alone, ...apart].some((node) => isSamePlace(node.place, place)))
-      return;
+    // With `--join` such a node has to refuse.
+    const shunned = world.options.recommended ? [] : [...alone, ...apart];
+    if ([...world.strangers, ...shunned].some((node) => isSamePlace(node.place, place))) return;
     const isReadOnly = [...world.history.guarantees.readOnlyNodes].some((node) =>
       isSamePlace(node.place, place),
     );
@@ -281,10 +282,9 @@ export class Traffic {
       return 'unknown';
     }
     const isAnnounced = Number.isFinite(sending.endedAt);
+    const { cache, fill } = this.#parts.world.options;
     const isFull =
-      this.#parts.world.options.cache &&
-      reply instanceof ReplyError &&
-      /\bOOM /.test(reply.message);
+      (cache || fill === 'memory') && reply instanceof ReplyError && /\bOOM /.test(reply.message);
     const isRefused =
       isFull || isRefusal(reply) || (reply instanceof ReplyError && REFUSES.test(reply.message));
     if (!isAnnounced && (isRefused || isExcused())) {

@@ -19,7 +19,7 @@ import { fieldOf, PODS_MAX, passesProbe, podsOf, stateOf } from './pods.ts';
 const RESTARTS = ['crash', 'rescheduling', 'substitutes', 'shutdown'];
 
 /** A disruption budget asks the probes. They may be outdated during a partition, so this also asks what is true. */
-function canSpareVolume(world: World, node: SimulatedNode): boolean {
+export function canSpareVolume(world: World, node: SimulatedNode): boolean {
   const { all, active, record } = podsOf(world);
   if (record === null) return all.every((one) => !/^\w+\/1/.test(fieldOf(one, 'cluster_record')));
   if (stateOf(node) === 'blank') return true;

@@ -15,6 +15,7 @@ import {
 import { isVoter } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { SimNode, World } from '../world/contract.ts';
+import { passwordOf } from '../world/directives.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { PODS_MAX, type Pods, podsOf } from './pods.ts';
 
@@ -43,6 +44,7 @@ export function runTool(
   running.add(command.name);
   const { time, network } = world as ClusterWorld;
   const program = new VirtualProcess(time);
+  const password = passwordOf(world.options);
   const runner = new TaskRunner({
     host: {
       time: program,
@@ -50,7 +52,7 @@ export function runTool(
         connect: (to, handler) => network.sockets.connect(program, TOOL_HOST, to, handler),
       },
     },
-    credentials: undefined,
+    credentials: password === undefined ? undefined : { password },
     clientName: 'tool',
   });
   const note = (text: string): void => world.note('tool', `${command.name}: ${text}`);
@@ -97,6 +99,9 @@ function* scale(node: SimNode, { world, dice }: OperatorContext): Generator<stri
   const count = shards * (replicas + 1);
   // Without durable writes, fewer shards could not replace a pod that has just lost its volume.
   if (count > PODS_MAX || (!world.options.durable && shards < 3)) return;
+  // The presets promise less with fewer replicas, and the clients of a single shard cross slots.
+  const { recommended, singleShard } = world.options;
+  if (recommended && (replicas < 2 || (singleShard && shards !== 1))) return;
   const outcome = runTool(world, node, { name: 'scale', shards, replicas }, (plan) => {
     while (pods.all.length < count) pods.add();
     const leaving = leavingPods(pods, plan);

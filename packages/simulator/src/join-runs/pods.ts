@@ -91,23 +91,28 @@ export class Pods {
     return this.firstShape.shards * (this.firstShape.replicas + 1);
   }
 
+  /** The names of the first pods. */
+  get listed(): string[] {
+    const length = Math.min(LISTED_MAX, this.#founderCount);
+    return Array.from({ length }, (_, i) => `pod-${i}.ours`);
+  }
+
   /** Starts a blank pod with the lowest free number. */
   add(): SimulatedNode {
     let number = 0;
     while (this.#numbered.has(number)) number++;
     const node = this.#world.createNode();
-    const { durable, machines, year } = this.#world.options;
-    const length = Math.min(LISTED_MAX, this.#founderCount);
-    const listed = Array.from({ length }, (_, i) => `pod-${i}.ours`);
+    const { durable, machines, year, recommended } = this.#world.options;
     this.#numbered.set(number, node);
     return this.#launch(node, `pod-${number}.ours`, {
-      'slotmesh-join': this.#hasService ? 'ours' : listed.join(','),
-      // In a year the preset decides these.
-      ...(!year && {
-        'slotmesh-shards': `${this.firstShape.shards}`,
-        'slotmesh-replicas': `${this.firstShape.replicas}`,
-        'slotmesh-durable': durable ? 'yes' : 'no',
-      }),
+      'slotmesh-join': this.#hasService ? 'ours' : this.listed.join(','),
+      // A preset decides these.
+      ...(!year &&
+        !recommended && {
+          'slotmesh-shards': `${this.firstShape.shards}`,
+          'slotmesh-replicas': `${this.firstShape.replicas}`,
+          'slotmesh-durable': durable ? 'yes' : 'no',
+        }),
       ...(machines && { 'cluster-announce-machine': `machine-${this.#dice.below(machines)}` }),
     });
   }
@@ -119,6 +124,7 @@ export class Pods {
       'slotmesh-join': 'pod-0.theirs,pod-1.theirs',
       'slotmesh-shards': '1',
       'slotmesh-replicas': '1',
+      ...(this.#world.options.recommended && { 'slotmesh-durable': 'no' }),
     });
   }
 
@@ -126,7 +132,7 @@ export class Pods {
     this.#names.set(node, name);
     node.pod = {
       directives: { ...flags, ...(this.#hasHostnames && { 'cluster-announce-hostname': name }) },
-      lookUp: (asked) => this.#lookUp(asked),
+      lookUp: (asked) => this.lookUp(asked),
     };
     this.move(node);
     node.start();
@@ -162,7 +168,7 @@ export class Pods {
     getOrAdd(this.#stays, name, () => []).unshift({ sinceMs: this.#world.nowMs, host });
   }
 
-  #lookUp(asked: string): { hosts: string[]; delayMs: number } {
+  lookUp(asked: string): { hosts: string[]; delayMs: number } {
     if (/^[\d.]+$/.test(asked)) return { hosts: [asked], delayMs: 0 };
     const dice = this.#dice;
     const { staleMs = 0, delayMs = 0, omission = 0 } = this.dnsTrouble ?? {};

@@ -2,7 +2,7 @@
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { replicasOf } from '../durable-writes/shards.ts';
-import { firstFault, type Verdict } from '../invariants/invariant.ts';
+import { firstFault, InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { isVoter, knows, ownSlots } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import { fieldOf, passesProbe, podsOf } from './pods.ts';
@@ -15,6 +15,10 @@ export const JOIN_RULES: Readonly<Record<string, string>> = {
   F5: 'With `--durable` every shard has the mode, and all that clients receive is linearizable',
   F6: 'After the faults the cluster reaches its wanted shape by itself, and lists no dead node',
 };
+
+export function demand(rule: string, verdict: Verdict | false): void {
+  if (verdict) throw new InvariantError(rule, -1, verdict);
+}
 
 /** F2. */
 export function merger(world: ClusterWorld): Verdict {

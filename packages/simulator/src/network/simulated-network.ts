@@ -94,12 +94,30 @@ export interface SimulatedNetworkParts {
   readonly delay: Network['delay'];
 }
 
+class NetworkWithNames extends VirtualNetwork {
+  readonly #network: SimulatedNetwork;
+
+  constructor(time: VirtualTime, network: SimulatedNetwork) {
+    super(time, network);
+    this.#network = network;
+  }
+
+  override connect(
+    ...[owner, from, to, handler]: Parameters<VirtualNetwork['connect']>
+  ): VirtualSocket {
+    const host = owner instanceof NodeProcess ? undefined : this.#network.hostOf?.(to.host);
+    return super.connect(owner, from, host === undefined ? to : { ...to, host }, handler);
+  }
+}
+
 export class SimulatedNetwork implements Network, NetworkConditions {
   readonly sockets: VirtualNetwork;
   delay: Network['delay'];
   beyondTcp: Network['beyondTcp'] = null;
   filter: MessageFilter | null = null;
   delivered = 0;
+  /** DNS for processes that are no nodes. @internal */
+  hostOf: ((name: string) => string | undefined) | null = null;
   readonly #parts: SimulatedNetworkParts;
   readonly #held: Readonly<Record<Traffic, Holds>> = { all: new Map(), replication: new Map() };
   readonly #firewalls = new Set<(connection: Attempt) => boolean>();
@@ -114,7 +132,7 @@ export class SimulatedNetwork implements Network, NetworkConditions {
   constructor(parts: SimulatedNetworkParts) {
     this.#parts = parts;
     this.delay = parts.delay;
-    this.sockets = new VirtualNetwork(parts.time, this);
+    this.sockets = new NetworkWithNames(parts.time, this);
   }
 
   // ---- on the way --------------------------------------------------------------------------------------------------

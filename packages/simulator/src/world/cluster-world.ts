@@ -58,7 +58,7 @@ export class ClusterWorld implements RecordedWorld {
     const { delay } = options;
     this.network = new SimulatedNetwork({ time, dice: this.dice('network'), codec, delay });
     const failed = (error: unknown): void => this.fail(error);
-    if (!options.standalone && !options.import && !options.year)
+    if (!options.standalone && !options.import && !options.year && !options.recommended)
       this.observe(...this.history.observers(keepsLeases));
     this.observe(this.custody);
     this.#surroundings = {

@@ -94,7 +94,7 @@ export function configOf(
   config.addExtension(BOARD);
   loadConfigText(config, new TextDecoder().decode(rewritten ?? firstConfigFile(options)));
   if (rewritten !== null) return config;
-  if (options.year) {
+  if (options.year || options.recommended) {
     const own = { port: String(port), 'protected-mode': 'no', ...options.directives };
     return withDirectives(config, Object.entries(own));
   }
@@ -132,6 +132,11 @@ function withDirectives(config: Config, directives: Directives): Config {
     config.load(directive, directive.kind.takesMany ? value.split(' ') : [value]);
   }
   return config;
+}
+
+/** The password of the nodes, if the run gives them one. */
+export function passwordOf({ recommended, directives }: SimulationOptions): string | undefined {
+  return recommended ? directives?.requirepass : undefined;
 }
 
 /** A link opens if both ends have the same secret, as in all of `@slotmesh/memory-host`. */

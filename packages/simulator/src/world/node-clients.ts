@@ -5,6 +5,7 @@ import { encodeCommands, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/
 import type { Connection, ConnectionHandler, Server } from '@slotmesh/server';
 import { redirectionIn } from '../applications/line.ts';
 import type { Change, ClientReply, ClientRequest, SimNode, Words } from './contract.ts';
+import { passwordOf } from './directives.ts';
 import { collectionOf, keyOf } from './keys.ts';
 import type { NodeProcess } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
@@ -26,14 +27,18 @@ class ClientLine implements Connection {
   readonly #handler: ConnectionHandler;
   readonly #decoder = new ReplyDecoder({ strings: true });
   #awaited = 0;
+  #isLoggingIn = false;
   #take: (reply: Reply) => void = () => undefined;
 
-  constructor({ server, node, program }: NodeClientsParts, remotePort: number) {
+  constructor({ server, node, program, world }: NodeClientsParts, remotePort: number) {
     this.#program = program;
     this.localAddress = node.place.host;
     this.localPort = server.port;
     this.remotePort = remotePort;
     this.#handler = server.clients.accept(this);
+    const password = passwordOf(world.options);
+    this.#isLoggingIn = password !== undefined;
+    if (password !== undefined) this.#handler.onData(encodeCommands([['AUTH', password]]));
   }
 
   /** All replies of the last {@link send} have come. */
@@ -60,6 +65,10 @@ class ClientLine implements Connection {
     if (!this.isOpen) return;
     this.#decoder.push(bytes);
     for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
+      if (this.#isLoggingIn) {
+        this.#isLoggingIn = false;
+        continue;
+      }
       this.#awaited--;
       this.#take(reply);
     }

@@ -7,12 +7,20 @@ import {
   VirtualProcess,
   type VirtualTime,
 } from '@slotmesh/memory-host';
-import type { ByteSource, FileFailure, HostTime, Timer } from '@slotmesh/server';
+import type {
+  ByteSource,
+  FileFailure,
+  FileReader,
+  HostTime,
+  TemporaryFile,
+  Timer,
+} from '@slotmesh/server';
 import { DiskFolders, type MainThread } from '../disk/disk-folders.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
 import type { VirtualDisk } from '../disk/virtual-disk.ts';
 import { NODES_FILE, type SimNode } from './contract.ts';
 import { SECRET_FILE } from './directives.ts';
+import type { SlowWork } from './slow-work.ts';
 
 /** Unix time is right when it starts, except for the offset of the machine's clock. From then on it goes at the clock's own rate. */
 export class NodeProcess extends VirtualProcess {
@@ -74,6 +82,7 @@ export interface NodeFilesParts {
   readonly secrets?: () => string;
   /** The process that uses the files. */
   readonly time: HostTime;
+  readonly slowWork?: SlowWork | null;
   readonly thread?: MainThread | null;
   /** Called as soon as this is certainly the content of nodes.conf. */
   readonly saved: (bytes: Uint8Array) => void;
@@ -127,6 +136,19 @@ export class NodeFiles extends MemoryFiles {
   override read(path: string): Uint8Array | null {
     if (path === SECRET_FILE) return new TextEncoder().encode(this.#parts.secrets?.());
     return (this.#diskOf(path) ?? this.#parts.appendDisk).read(path);
+  }
+
+  override open(path: string): FileReader | null {
+    const file = super.open(path);
+    return (file && this.#parts.slowWork?.reading(file)) ?? file;
+  }
+
+  override temporary(): TemporaryFile {
+    const file = super.temporary();
+    const { slowWork } = this.#parts;
+    const read = file.read.bind(file);
+    if (slowWork) file.read = () => slowWork.loading(read());
+    return file;
   }
 
   override removeLeftovers(path = ''): readonly string[] {

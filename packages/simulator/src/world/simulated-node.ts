@@ -35,6 +35,7 @@ import { NodeClients } from './node-clients.ts';
 import { DATA_FILE, NodeFiles, NodeProcess, sliceTime } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
 import { watchNode } from './node-watcher.ts';
+import { SlowWork } from './slow-work.ts';
 
 /** A request to synchronize is shorter, also with the handshake before it. */
 const PSYNC_BYTES_MAX = 1024;
@@ -188,6 +189,7 @@ export class SimulatedNode implements SimNode {
     const { index, life, place, pod } = this;
     const random = stream(options.seed, `node/${index}/${life}`);
     const { memoryBudgetBytes, streamBlockBytes } = drawLimits(options);
+    const slowWork = options.workMs ? new SlowWork(options, index, program) : null;
     const host: Host = {
       time: program,
       network: {
@@ -215,6 +217,7 @@ export class SimulatedNode implements SimNode {
       files: new NodeFiles({
         ...{ disk: this.disk, dataDisk: this.dataDisk, time: program },
         appendDisk: this.appendDisk,
+        slowWork,
         thread: options.inlineWrites ? this : null,
         secrets: () => this.secrets.map(secretOf).join('\n'),
         saved: (bytes) => {
@@ -243,7 +246,7 @@ export class SimulatedNode implements SimNode {
       log: { debug: () => undefined, verbose: () => undefined, notice: log, warning: log },
       instruments: {
         ...watchNode(this, this.#world, () => this.#current.clients),
-        snapshotTime: sliceTime(program),
+        snapshotTime: slowWork?.snapshotTime ?? sliceTime(program),
         // An append-only file is loaded after the start, and its offset is known a moment later.
         loaded: () => {
           this.hasLoaded = true;
@@ -283,7 +286,11 @@ export class SimulatedNode implements SimNode {
     tell('stopped', this, end);
   }
 
-  shutDown(dice: Dice, failover = false, save: 'save' | 'nosave' | 'default' = 'save'): void {
+  shutDown(
+    dice: Dice,
+    failover = false,
+    save: 'save' | 'nosave' | 'default' = this.#world.options.recommended ? 'default' : 'save',
+  ): void {
     if (!this.isUp || this.isPaused || this.isShuttingDown) return;
     this.isShuttingDown = true;
     const { life } = this;

@@ -8,7 +8,7 @@ import type { ByteSource, Host, HostTime } from '../../runtime/host.ts';
 import { newSeed } from '../../runtime/random.ts';
 import type { Persistence } from '../persistence.ts';
 import type { SliceBudget } from '../slice-budget.ts';
-import { type SlicedWriter, SnapshotSource } from '../snapshot-source.ts';
+import { atPaceOf, type SlicedWriter, SnapshotSource } from '../snapshot-source.ts';
 
 /** Commands, in the form in which {@link SnapshotSource} takes the bytes of an RDB file. */
 class CommandBytes implements SlicedWriter, DatasetCommandSink {
@@ -102,7 +102,7 @@ export class BaseSource implements ByteSource {
   sizeBytes = 0;
   /** The next piece fails, so the file is given up. */
   isCancelled = false;
-  readonly #source: SnapshotSource;
+  readonly #source: ByteSource;
   #isClosed = false;
 
   /** Opens a snapshot of the data as they are now. */
@@ -113,11 +113,11 @@ export class BaseSource implements ByteSource {
     const writer = isRdb
       ? persistence.openBase(fields)
       : new CommandBytes(persistence.openCommands(), host, nextSequence);
-    this.#source = new SnapshotSource(writer, time, persistence.keyDelayMs, budget);
+    this.#source = atPaceOf(time, new SnapshotSource(writer, time, persistence.keyDelayMs, budget));
   }
 
   get pauseMs(): number {
-    return this.#source.pauseMs;
+    return this.#source.pauseMs ?? 0;
   }
 
   next(): Uint8Array | null {

@@ -1,0 +1,142 @@
+// A run of a setup that the manual recommends. Nobody repairs the cluster: docs/recommended.md.
+
+import { keepAlive, PROXY, startProxy } from '../applications/proxy.ts';
+import { countUp } from '../collections.ts';
+import { rowOf } from '../driver.ts';
+import { HttpTraffic } from '../durable-writes/http-traffic.ts';
+import { describe } from '../durable-writes/key-history.ts';
+import { Traffic } from '../durable-writes/traffic.ts';
+import { demand } from '../join-runs/rules.ts';
+import type { Phases } from '../phases.ts';
+import { type Story, Timers } from '../story.ts';
+import type { ClusterWorld } from '../world/cluster-world.ts';
+import { passwordOf } from '../world/directives.ts';
+import { Filling } from './filling.ts';
+import { IncidentWatch } from './incident-watch.ts';
+import { INCIDENTS } from './incidents.ts';
+import { Scene } from './scene.ts';
+import { Writer } from './writer.ts';
+
+/** The share of runs whose faults begin before the cluster exists. */
+const FOUNDING_CHANCE = 0.15;
+const OPERATION_EVERY_MS = 80;
+/** By then the locks of the clients have expired, so that an incident sees only its own writes. */
+const EXPIRY_MS = 3000;
+const HTTP_CHANCE = 0.25;
+/** The proxy's default. */
+const PROXY_NODE_TIMEOUT_S = 15;
+
+export class RecommendedRun {
+  readonly #scene: Scene;
+  readonly #traffic: Traffic;
+  readonly #http: HttpTraffic;
+  readonly #filling: Filling;
+  readonly #watch = new IncidentWatch();
+  readonly #clients: Timers;
+
+  /** To be called before the first event of the world. */
+  constructor(world: ClusterWorld) {
+    const scene = new Scene(world);
+    this.#scene = scene;
+    this.#traffic = new Traffic({ world, proxy: PROXY, acknowledged: () => undefined });
+    this.#http = new HttpTraffic(world);
+    this.#filling = new Filling(scene);
+    this.#clients = new Timers(world);
+    world.network.hostOf = (name) => scene.pods.lookUp(name).hosts[0];
+    world.history.busySlots.push(scene.slots[0], ...scene.slots);
+    for (const slot of scene.slots) world.history.guarantees.begin(slot, 0);
+    world.observe(this.#watch, {
+      noted: () => demand('N15', scene.watch.needlessWipe),
+      replicationNoticed(_node, { kind }) {
+        if (kind === 'fullSyncFinished') countUp(scene.outcomes, 'full synchronizations');
+      },
+    });
+  }
+
+  get outcomes(): Map<string, number> {
+    return new Map([...this.#traffic.outcomes, ...this.#http.outcomes, ...this.#scene.outcomes]);
+  }
+
+  *form(): Story {
+    const { world, pods, supervisor } = this.#scene;
+    yield* supervisor.form();
+    startProxy(world, {
+      cluster: pods.listed.map((host) => ({ host, port: world.nodes[0].place.port })),
+      passLogin: true,
+      nodePassword: passwordOf(world.options) ?? '',
+      nodeTimeoutSeconds: PROXY_NODE_TIMEOUT_S,
+    });
+    if (world.dice('founding').chance(FOUNDING_CHANCE)) return;
+    yield this.#scene.rest();
+    yield* this.#filling.fill();
+  }
+
+  start(): void {
+    const { world, supervisor, pauseMs } = this.#scene;
+    const { history } = world;
+    const dice = world.dice('recommended');
+    history.tally.arm('F1', 'F2', 'F3', 'N1', 'N15', 'N16');
+    this.#traffic.subscribe();
+    this.#clients.repeat(
+      () => pauseMs,
+      () => supervisor.look(),
+    );
+    this.#clients.repeat(
+      () => dice.exponential(history.isHealed ? 2 * pauseMs : OPERATION_EVERY_MS),
+      () =>
+        (dice.chance(HTTP_CHANCE) ? this.#http : this.#traffic).act(dice.pick(history.busySlots)),
+    );
+  }
+
+  *audit(phases: Phases): Story {
+    const scene = this.#scene;
+    const { world } = scene;
+    const healedMs = world.nowMs;
+    yield scene.rest();
+    phases.convergedMs = world.nowMs - healedMs;
+    phases.enter('auditing');
+    this.#clients.stop();
+    yield* this.#filling.fill();
+    yield* this.#judgeClients();
+    yield EXPIRY_MS;
+    phases.enter('drilling');
+    for (const [i, name] of (world.options.incidents ?? []).entries()) yield* this.#play(name, i);
+    yield* this.#judgeClients();
+    yield scene.rest();
+    demand('S6', this.#filling.verdict());
+    yield* phases.account();
+  }
+
+  *#play(name: string, number: number): Story {
+    const scene = this.#scene;
+    const { world } = scene;
+    const writer = new Writer(scene, `incident${number}`);
+    yield* writer.served();
+    yield scene.rest();
+    world.note('incident', name);
+    const dice = world.dice(`incident/${number}`);
+    yield* rowOf('incident', INCIDENTS, name).play({ scene, watch: this.#watch, writer, dice });
+    yield scene.rest();
+    yield* scene.insist([['STRLEN', writer.key.name]]);
+    yield* writer.stop();
+    this.#watch.clear();
+    scene.supervisor.look();
+    if (!world.options.cache) for (const node of scene.shard) demand('S6', writer.lossAt(node));
+    countUp(scene.outcomes, `incident: ${name}`);
+  }
+
+  /** Reads every key, and judges all that clients have received. */
+  *#judgeClients(): Story {
+    const [scene, traffic] = [this.#scene, this.#traffic];
+    yield scene.eventually('N3', () => {
+      keepAlive(scene.world);
+      const [{ sending } = { sending: null }] = traffic.waiting;
+      return (
+        sending && `there is no reply to ${describe(sending.operation)}, sent ${sending.route}`
+      );
+    });
+    const unread = new Set(traffic.histories);
+    yield scene.eventually('N4', () => traffic.readAll(unread) ?? this.#http.audit());
+    for (const history of traffic.histories) demand('N1', history.verdict());
+  }
+}

@@ -1,0 +1,11 @@
+// What a recommended setup promises beside the rules of durable writes and of `--join`.
+
+export const RECOMMENDED_RULES: Readonly<Record<string, string>> = {
+  S1: 'A node that returns never disturbs a shard that serves: no new epoch, no election, no error for a client',
+  S2: 'After a power failure, the cluster serves within 3 seconds of the last load',
+  S3: 'An intact copy of a store is not copied again',
+  S4: 'A store that is taken back in time, as the manual says, has the restored data on all its nodes',
+  S5: 'A node that has lost only its nodes.conf takes no slot, and serves no key',
+  S6: 'A store keeps the keys that it was filled with, and each write that is acknowledged during an incident',
+  S7: 'The proxy serves again after the faults, and while one node of a shard is away',
+};
