@@ -14,6 +14,7 @@ import { FULL_MEMORY_BYTES } from './filling.ts';
 import { incidentsOf } from './incidents.ts';
 
 export const WORK_MS_MAX = 600_000;
+const LONG_WORK_MS = 30_000;
 
 const REWRITE: Fault = shardFault(
   'rewrite',
@@ -40,9 +41,11 @@ function faultsOfPreset(isCache = false): readonly Fault[] {
 /** Virtual time costs CPU time, so minutes are rare, and need a small cluster. */
 function drawWorkMs(dice: Dice, shards: number): number {
   if (dice.chance(0.25)) return 0;
-  const isLong = shards === 1 && dice.chance(0.06);
+  const isLong = shards === 1 && dice.chance(0.03);
   return Math.round(
-    isLong ? dice.logarithmic(40_000, WORK_MS_MAX) : dice.logarithmic(500, 40_000 / shards),
+    isLong
+      ? dice.logarithmic(LONG_WORK_MS, WORK_MS_MAX)
+      : dice.logarithmic(500, LONG_WORK_MS / shards),
   );
 }
 
@@ -62,7 +65,7 @@ export function forRecommended(
   const mayBeCache = (given.incidents ?? []).every((name) => namesFor(true).includes(name));
   const {
     cache = mayBeCache && draw('preset').chance(0.3),
-    voters = (given.fill ?? 'some') === 'some' && draw('shards').chance(0.12) ? 3 : 1,
+    voters = (given.fill ?? 'some') === 'some' && draw('shards').chance(0.1) ? 3 : 1,
     workMs = drawWorkMs(draw('work'), voters),
     fill = voters === 1 && draw('size').chance(0.25)
       ? draw('fill').pick(['slots', 'memory'] as const)
@@ -80,9 +83,9 @@ export function forRecommended(
     ...drawn,
     ...{ cache, voters, workMs, fill, nodes: 3 * voters, singleShard: voters === 1 },
     ...{ durable: true, secret: true, http: true, configured: false, beyond: [], workloads: [] },
-    incidents: some('incidents', namesFor(cache), 1, 2),
+    incidents: some('incidents', namesFor(cache), 1, workMs > 10_000 ? 1 : 2),
     // Faults also strike the work that earlier faults have caused.
-    faultyMs: dice.between(5000, 14_000) + Math.min(workMs, 10_000),
+    faultyMs: dice.between(4000, 12_000) + Math.min(workMs, 5000),
     // Faults and bounds read these. The nodes take them from the preset.
     ...(!cache && { appendfsync: 'always' }),
     cluster: { nodeTimeoutMs: 3000, lease: true, requireFullCoverage: true, blacklistTtlS: 60 },

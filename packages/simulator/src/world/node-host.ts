@@ -140,7 +140,7 @@ export class NodeFiles extends MemoryFiles {
 
   override open(path: string): FileReader | null {
     const file = super.open(path);
-    return (file && this.#parts.slowWork?.reading(file)) ?? file;
+    return (file && this.#parts.slowWork?.reading(file, path)) ?? file;
   }
 
   override temporary(): TemporaryFile {

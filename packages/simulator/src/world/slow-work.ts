@@ -10,8 +10,6 @@ export const FULL_SIZE_BYTES: number = 32 * 1024;
 /** A load recognizes an RDB file by its first piece. */
 const PIECE_BYTES_MIN = 12;
 const STEP_MS = 100;
-/** A start reads the base once, and the incremental file twice. */
-const READS_PER_START = 3;
 const NOTHING = new Uint8Array(0);
 
 /** Cuts the bytes of one piece of work into steps. */
@@ -58,9 +56,9 @@ export class SlowWork {
     };
   }
 
-  /** For a file that the process reads at its start. */
-  reading(file: FileReader): FileReader {
-    const trickle = new Trickle(this.#loadMs / READS_PER_START);
+  /** For a file that the process reads at its start. An incremental file is read twice. */
+  reading(file: FileReader, path: string): FileReader {
+    const trickle = new Trickle(this.#loadMs / (path.endsWith('.incr.aof') ? 2 : 1));
     return slowReader(file, trickle, this.#time);
   }
 
