@@ -20,6 +20,7 @@ import { LOST_WRITES } from './lost-writes.ts';
 import { MEMBERSHIP } from './membership.ts';
 import { MIGRATION } from './migration.ts';
 import { type Mutant, MutantError } from './mutant.ts';
+import { RECOMMENDED } from './recommended.ts';
 import { RECOVERY } from './recovery.ts';
 import { REPLICATION } from './replication.ts';
 import { SERVER } from './server.ts';
@@ -54,6 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TOOL,
   ...AUTOMATION,
   ...YEAR,
+  ...RECOMMENDED,
   ...IMPORT,
   ...CONFIGURATION,
   ...BESIDE_EXEMPTIONS,
