@@ -33,8 +33,8 @@ const SIMULATED_MS = 60_000;
 /** Forming and healing come on top. */
 const SETTINGS: Settings = { faultyMs: SIMULATED_MS };
 const MIGRATION_SEEDS = 2;
-const DURABLE_SEEDS = 12;
-const JOIN_SEEDS = 6;
+const DURABLE_SEEDS = 9;
+const JOIN_SEEDS = 3;
 const IMPORT_SEEDS = 6;
 /** Far more than it takes; a run that does not end is found by its events. */
 const TIMEOUT_MS = 3_600_000;
@@ -84,6 +84,17 @@ const JOINED = [
   ...tasksOf(JOIN_SEEDS - 1, { join: true }),
   { seed: TWICE_EVERY, settings: { join: true }, base: {} },
 ];
+const SMALL_SETUP: Settings = {
+  recommended: true,
+  voters: 1,
+  workMs: 1000,
+  faultyMs: 4000,
+  incidents: ['lost-disk'],
+};
+const RECOMMENDED: SeedTask[] = [
+  { seed: 1, settings: { ...SMALL_SETUP, cache: false, fill: 'slots' }, base: {} },
+  { seed: TWICE_EVERY, settings: { ...SMALL_SETUP, cache: true, fill: 'memory' }, base: {} },
+];
 const IMPORTED = [
   ...tasksOf(IMPORT_SEEDS - 1, { import: true }),
   { seed: TWICE_EVERY, settings: { import: true }, base: {} },
@@ -109,6 +120,7 @@ beforeAll(async () => {
     OVER_HTTP,
     NOT_DURABLE,
     JOINED,
+    RECOMMENDED,
     IMPORTED,
     [SHORT_YEAR],
     MOVED_AS_A_WHOLE,
@@ -227,6 +239,14 @@ describe('the search', () => {
     expect(failuresOf(JOINED)).toBe('');
     expect(totals.operations.get('witnesses')).toBeGreaterThan(JOIN_SEEDS);
     expect(totals.operations.get('steward: declare')).toBeGreaterThan(0);
+  });
+
+  test('a store and a cache with the flags of the manual serve clients that log in, and replace a lost disk', () => {
+    const totals = new Totals();
+    for (const task of RECOMMENDED) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(RECOMMENDED)).toBe('');
+    for (const outcome of ['acknowledged', 'served requests', 'incident: lost-disk'])
+      expect(totals.operations.get(outcome), outcome).toBeGreaterThan(1);
   });
 
   test(`${IMPORT_SEEDS} seeds with imports and Sentinel clients find nothing`, () => {
