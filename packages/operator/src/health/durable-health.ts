@@ -4,6 +4,7 @@ import { briefly, count } from '@slotmesh/slot-migration/internal';
 import { durableStateOf, isDurable, recordOf } from '../admin/durable-state.ts';
 import { listOf } from '../admin/node-names.ts';
 import {
+  hasFailingDisk,
   hasKeepers,
   isLost,
   outageOf,
@@ -36,7 +37,8 @@ function outsiderOf(
 ): Finding[] {
   const stall = durableStateOf(node.report?.info, nodes)?.stall;
   if (!stall) return [];
-  const otherwise = isShardDown ? ADVICE.shardDown : ADVICE.replicaOutside;
+  const outage = hasFailingDisk(node) ? ADVICE.saveFailing : ADVICE.shardDown;
+  const otherwise = isShardDown ? outage : ADVICE.replicaOutside;
   return [
     {
       code: 'DURABLE_REPLICA_OUTSIDE',

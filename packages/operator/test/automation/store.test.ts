@@ -193,6 +193,7 @@ describe('with all disks full', () => {
     expect(site.servers.nodes[primary].server.notReadyReason).toBeNull();
     expect(site.call(primary, 'MGET', 'key 0', 'key 1')).toMatch(/^-CLUSTERDOWN/);
     expect(site.call(primary, 'SET', 'a', '1')).toMatch(/^-MISCONF/);
+    expect(check(site)).not.toContain('nodes that are missing');
     expect(() => site.operate(RECOVER)).toThrow('refuses commands');
     for (const { disk } of site.servers.nodes) disk.intercept = null;
     site.expectHealthy();
