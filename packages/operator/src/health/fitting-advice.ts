@@ -38,6 +38,7 @@ const REFUSALS: readonly (readonly [RegExp, string])[] = [
     /certificate|ALTNAME/i,
     'a certificate is refused. Check its names, its authority and its dates, and see --sni and --cacert',
   ],
+  [/^it does not answer INFO/, 'is slow, as during a load. Wait, and check again'],
   [/^BUSY/, 'is busy with a script. Wait, or send it SCRIPT KILL'],
 ];
 
