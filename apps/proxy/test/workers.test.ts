@@ -103,6 +103,19 @@ describeWithRedis('a proxy with two workers', () => {
     return Number(new RegExp(`^slotmesh_proxy_${name} (.*)$`, 'm').exec(text)?.[1]);
   }
 
+  it('redirects invalidations to a client of the other worker', async () => {
+    const [subscriber, client] = await connect(await start(), 2);
+    const id = Number((await subscriber.call('CLIENT ID')).slice(1));
+    await subscriber.call('SUBSCRIBE __redis__:invalidate');
+    expect(await client.call('CLIENT TRACKING ON REDIRECT 999')).toContain('does not exist');
+    expect(await client.call(`CLIENT TRACKING ON BCAST REDIRECT ${id}`)).toBe('+OK\r\n');
+    await client.call('SET tracked 1');
+    await eventually('the message arrives', async () => {
+      expect(await subscriber.call('PING')).toContain('invalidate\r\n*1\r\n$7\r\ntracked');
+    });
+    for (const one of [subscriber, client]) one.close();
+  });
+
   it('answers commands about all clients', async () => {
     const program = await start('slow-log-ms 0', 'max-clients 4');
     const clients = await connect(program, 4);

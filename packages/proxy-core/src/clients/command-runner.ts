@@ -198,6 +198,7 @@ export class CommandRunner {
     // The checks may have used the finder.
     finder.slot = slot;
     metrics.commandCount++;
+    client.tracker?.begin(args, finder, this.#transactions.isOpen);
     if (client.isLoggedIn) metrics.keys.received(args, finder);
     if (isPassedOn && client.isLoggedIn && !this.isSubscribed) {
       cluster.router.send(client.nowMs, client.caller, args, finder, this.#transactions.isWatching);

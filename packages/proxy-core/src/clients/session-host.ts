@@ -7,7 +7,6 @@ import type { SlotLocks } from '../cross-slot/slot-locks.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
 import type { Log } from '../runtime/host.ts';
-import type { Peers } from '../runtime/peers.ts';
 import type { Turn } from '../runtime/turn.ts';
 import type { ModeWatch } from '../single-shard/mode-watch.ts';
 import type { PrefixedKeys } from '../single-shard/prefixed-keys.ts';
@@ -23,8 +22,6 @@ export interface SessionHost extends ProxyFacts {
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;
   readonly rules: RuleTable;
-  /** Null if this is the only worker. */
-  readonly peers: Peers | null;
   /** Empty between two commands. */
   readonly writer: ReplyWriter;
   /** The connection of a client is closed. */

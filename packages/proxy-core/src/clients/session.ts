@@ -25,6 +25,7 @@ import type { NodeAccess } from '../nodes/node-access.ts';
 import { copyArguments, sizeOf } from '../protocol/arguments.ts';
 import { errorReply, takeAll } from '../protocol/merge-replies.ts';
 import { UNREAD_MESSAGES_MAX } from '../pubsub/subscription.ts';
+import type { Tracker } from '../pubsub/tracker.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import { ClientMemory } from '../runtime/client-memory.ts';
 import type { Connection, ConnectionHandler } from '../runtime/host.ts';
@@ -78,6 +79,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   readonly caller: SharedCaller;
   mode: Mode;
   inputCount = 0;
+  tracker: Tracker | null = null;
   readonly #output: Output;
   readonly #decoder: CommandDecoder;
   readonly memory: ClientMemory;
@@ -251,7 +253,13 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.onFinished();
   }
 
+  stopTracking(): void {
+    this.tracker?.close();
+    this.tracker = null;
+  }
+
   forgetState(): void {
+    this.stopTracking();
     this.identity.logOut();
     this.#commands.forgetState();
   }
@@ -458,11 +466,14 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   readonly #writeReply = (bytes: Uint8Array, start: number, end: number): void => {
     if (this.#admitsReply(end - start)) this.#output.append(bytes, start, end);
+    this.tracker?.replied();
   };
 
   #writeParts(parts: readonly Uint8Array[]): void {
-    if (!this.#admitsReply(parts.reduce((sum, { length }) => sum + length, 0))) return;
-    for (const part of parts) this.#output.appendLasting(part);
+    if (this.#admitsReply(parts.reduce((sum, { length }) => sum + length, 0))) {
+      for (const part of parts) this.#output.appendLasting(part);
+    }
+    this.tracker?.replied();
   }
 
   /** Notes a reply of this size. Returns whether the client gets it. */
@@ -508,6 +519,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.caller.leave();
     this.access.clientCount--;
     this.identity.close();
+    this.stopTracking();
     this.#commands.close();
     this.#stall.stop();
     this.#backlog.clear();

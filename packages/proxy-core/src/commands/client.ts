@@ -6,6 +6,7 @@ import { merge, sum } from '../protocol/merge-replies.ts';
 import { utf8Text } from '../runtime/bytes.ts';
 import { addressOf, type Filter, filterOf, localAddressOf } from './client-filter.ts';
 import type { Client, CommandRules, ProxyFacts } from './rule.ts';
+import { redirectIdOf } from './tracking.ts';
 
 const SYNTAX_ERROR = 'ERR syntax error';
 const PLUS = 0x2b;
@@ -41,7 +42,6 @@ export const CLIENT_RULES: CommandRules = {
     merge: (replies) => replies.find(([type]) => type === PLUS) ?? sum(replies),
   },
   'client|reply': { kind: 'local', waits: true, run: setReplyMode },
-  'client|getredir': { kind: 'local', run: (_client, _args, reply) => reply.integer(-1) },
   // They protect a client or its keys from eviction in a node, which does not see the client.
   'client|no-evict': { kind: 'local', run: acceptSwitch },
   'client|no-touch': { kind: 'local', run: acceptSwitch },
@@ -98,10 +98,10 @@ export function lineOf(client: Client): string {
     `name=${client.name}`,
     `age=${seconds(client.connectedMs)}`,
     `idle=${seconds(client.activeMs)}`,
-    `flags=N capa=${client.capabilities} db=${client.database} sub=0 psub=0 ssub=0 multi=-1`,
+    `flags=${client.tracker === null ? 'N' : 't'} capa=${client.capabilities} db=${client.database} sub=0 psub=0 ssub=0 multi=-1`,
     `omem=${connection.unsentBytes}`,
     `cmd=${client.lastCommand || 'NULL'}`,
-    `user=${client.userName} redir=-1`,
+    `user=${client.userName} redir=${redirectIdOf(client)}`,
     `resp=${client.protocol}`,
     `lib-name=${client.libraryName}`,
     `lib-ver=${client.libraryVersion}`,

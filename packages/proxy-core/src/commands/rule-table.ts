@@ -15,6 +15,7 @@ import type { CommandRule, CommandRules } from './rule.ts';
 import { SCRIPTING_RULES } from './scripting.ts';
 import { ruleByTips, SERVER_RULES } from './server.ts';
 import { SLOW_LOG_RULES } from './slow-log.ts';
+import { TRACKING_RULES } from './tracking.ts';
 import { WAIT_RULES } from './wait.ts';
 
 const RULES: ReadonlyMap<string, CommandRule> = new Map(
@@ -25,6 +26,7 @@ const RULES: ReadonlyMap<string, CommandRule> = new Map(
     MULTI_POP_RULES,
     PROXY_RULES,
     SERVER_RULES,
+    TRACKING_RULES,
   ].flatMap((rules: CommandRules) => Object.entries(rules)),
 );
 

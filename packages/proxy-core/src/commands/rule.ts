@@ -8,7 +8,10 @@ import type { Metrics } from '../metrics/metrics.ts';
 import type { Login } from '../nodes/greeting.ts';
 import type { SentScripts } from '../nodes/sent-scripts.ts';
 import type { Replies } from '../protocol/merge-replies.ts';
+import type { Receivers } from '../pubsub/invalidations.ts';
 import type { SubscriptionKind } from '../pubsub/subscription.ts';
+import type { Tracker, TrackingClient } from '../pubsub/tracker.ts';
+import type { TrackingTable } from '../pubsub/tracking-table.ts';
 import type { Connection, HostTime } from '../runtime/host.ts';
 import type { Task } from '../runtime/task.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
@@ -19,7 +22,7 @@ import type { Accounts } from '../users/accounts.ts';
 export type ReplyMode = 'on' | 'off' | 'skip';
 
 /** A client, as commands see and change it. */
-export interface Client {
+export interface Client extends TrackingClient {
   readonly id: number;
   readonly connection: Connection;
   /** When it has connected and when it has sent the last command, in milliseconds of the monotonic clock. */
@@ -44,6 +47,9 @@ export interface Client {
   /** The name of its last command, such as `client|list`. */
   readonly lastCommand: string;
   readonly proxy: ProxyFacts;
+  /** Null without CLIENT TRACKING. */
+  tracker: Tracker | null;
+  stopTracking(): void;
   /** Closes the connection after the replies to all commands so far. */
   leave(): void;
   /** Asks a node about a login. If it accepts, the client has the rights of that user. Returns the error, or null. */
@@ -59,7 +65,8 @@ export interface Client {
 }
 
 /** What commands know of the proxy. */
-export interface ProxyFacts {
+export interface ProxyFacts extends Receivers {
+  readonly tracking: TrackingTable;
   readonly settings: ProxyCoreSettings;
   /** Where clients connect. */
   readonly port: number;

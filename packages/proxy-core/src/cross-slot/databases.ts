@@ -5,7 +5,7 @@
 
 import { CommandFlag } from '@slotmesh/command-table';
 import { sortPatternsOf } from '@slotmesh/command-table/internal';
-import type { Arguments } from '@slotmesh/resp';
+import { type Arguments, latin1 } from '@slotmesh/resp';
 import { ASK_SERVER, SEVERAL_SLOTS, type SlotFinder } from '@slotmesh/router';
 import { argumentsOf, sizeOf, wordAt } from '../protocol/arguments.ts';
 import { eachElement, isString, stringIn, stringReply } from '../protocol/merge-replies.ts';
@@ -155,6 +155,12 @@ function mapElements(
 /** A null `database` is one of the nodes' own, where only the proxy's locks are hidden. */
 export function isVisible(database: number | null, key: Uint8Array): boolean {
   return (database === null || databaseOfKey(key) === database) && !startsWith(key, LOCK_PREFIX);
+}
+
+/** The name under which clients know a stored key, with one character per byte. Null for the proxy's locks. */
+export function plainNameOf(key: Uint8Array, isEmulated: boolean): string | null {
+  if (!isVisible(null, key)) return null;
+  return latin1(key, isEmulated ? PREFIXES[databaseOfKey(key)].length : 0, key.length);
 }
 
 export function* keysOfDatabase(database: number | null, array: Uint8Array): Generator<Uint8Array> {

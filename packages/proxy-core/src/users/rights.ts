@@ -23,7 +23,8 @@ import { canCheck, userForTable } from './read-user.ts';
 /** PROXY shows the names of keys, as SLOWLOG GET does. No rule can name it, so it needs the right to that command. */
 const SLOWLOG_GET: Arguments = argumentsOf(['SLOWLOG', 'GET'].map(latin1Bytes));
 /** They show or end the work of other clients, and no node checks them. */
-const ABOUT_OTHERS = /^(client\|(list|kill)|(slowlog|commandlog)\|(get|len|reset)|proxy|acl\|log)$/;
+const ABOUT_OTHERS =
+  /^(client\|(list|kill|tracking)|(slowlog|commandlog)\|(get|len|reset)|proxy|acl\|log)$/;
 const KEYS_OF_SLOT = /^cluster\|(get|count)keysinslot$/;
 
 /** A client that is logged in as a user. */

@@ -9,6 +9,7 @@ import { Session } from '../clients/session.ts';
 import type { SessionHost } from '../clients/session-host.ts';
 import { RuleTable } from '../commands/rule-table.ts';
 import { LEASE_MS } from '../cross-slot/cluster-lock.ts';
+import { plainNameOf } from '../cross-slot/databases.ts';
 import { GuardedScripts } from '../cross-slot/guarded-scripts.ts';
 import { SlotLocks } from '../cross-slot/slot-locks.ts';
 import { Metrics } from '../metrics/metrics.ts';
@@ -16,7 +17,9 @@ import { formatMetrics } from '../metrics/prometheus.ts';
 import { Cluster } from '../nodes/cluster.ts';
 import { decodeArguments } from '../protocol/arguments.ts';
 import { takeAll } from '../protocol/merge-replies.ts';
+import { takeForwarded } from '../pubsub/invalidations.ts';
 import { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
+import { TrackingTable } from '../pubsub/tracking-table.ts';
 import type { Connection, ConnectionHandler, HostTime, Log, ProxyHost } from '../runtime/host.ts';
 import type { Peers } from '../runtime/peers.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
@@ -63,6 +66,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly prefixedKeys: PrefixedKeys;
   readonly accounts: Accounts;
   readonly scripts: GuardedScripts;
+  readonly tracking: TrackingTable;
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;
   readonly rules: RuleTable = new RuleTable();
@@ -70,6 +74,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly log: Log;
   readonly peers: Peers | null;
   readonly #sessions: Set<Session> = new Set();
+  readonly #sessionsById: Map<number, Session> = new Map();
   /** Called when the last client has left. */
   #onEmpty: () => void = () => undefined;
   #lastId = 0;
@@ -95,6 +100,9 @@ class Worker implements SessionHost, ProxyCore {
     this.modes = new ModeWatch(this.cluster, settings, log);
     this.prefixedKeys = new PrefixedKeys(this.cluster);
     this.scripts = new GuardedScripts(this.cluster);
+    this.tracking = new TrackingTable(this.cluster, this.budget, (key) =>
+      plainNameOf(key, this.modes.current.emulatesDatabases),
+    );
     this.accounts = new Accounts(this.cluster, log);
   }
 
@@ -116,6 +124,10 @@ class Worker implements SessionHost, ProxyCore {
 
   get clients(): Iterable<Session> {
     return this.#sessions;
+  }
+
+  clientWithId(id: number): Session | undefined {
+    return this.#sessionsById.get(id);
   }
 
   get clientCount(): number {
@@ -141,6 +153,7 @@ class Worker implements SessionHost, ProxyCore {
     connection.setKeepAlive(KEEP_ALIVE_MS);
     const session = new Session(this, id ?? ++this.#lastId, connection);
     this.#sessions.add(session);
+    this.#sessionsById.set(session.id, session);
     if (this.#isDrained) {
       session.leave();
       this.turn.defer(() => session.shutDown());
@@ -151,6 +164,7 @@ class Worker implements SessionHost, ProxyCore {
   /** See {@link SessionHost}. */
   left(session: Session): void {
     this.#sessions.delete(session);
+    this.#sessionsById.delete(session.id);
     this.peers?.clientLeft();
     if (this.#sessions.size === 0) this.#onEmpty();
   }
@@ -172,6 +186,8 @@ class Worker implements SessionHost, ProxyCore {
 
   run(command: Uint8Array): Uint8Array {
     const args = decodeArguments(command);
+    const forwarded = takeForwarded(this, args);
+    if (forwarded !== null) return forwarded;
     const { finder } = this.cluster;
     finder.find(args);
     const rule = finder.command === null ? null : this.rules.ruleOf(finder.command);
@@ -190,6 +206,7 @@ class Worker implements SessionHost, ProxyCore {
     this.#isDrained = true;
     for (const session of this.#sessions) session.shutDown();
     yield* this.#left(LAST_REPLIES_TIMEOUT_MS);
+    this.tracking.feed.stop();
     this.cluster.stop();
     yield* this.#left(LAST_ERRORS_TIMEOUT_MS);
     for (const { connection } of this.#sessions) connection.destroy();

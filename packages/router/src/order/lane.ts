@@ -12,6 +12,8 @@ export class RoutedClient extends ReplyQueue {
    * wait for another attempt fail: much later they could undo newer writes, or take an element that nobody receives.
    */
   hasLeft = false;
+  /** Set this if no replica may serve the client, whatever `RouterOptions.reads` says. */
+  needsPrimary = false;
   /** Most clients have one lane at a time, and a field is much faster than the map. */
   #lane: Lane | null = null;
   readonly #lanes: Map<number, Lane> = new Map();

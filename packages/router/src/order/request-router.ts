@@ -445,6 +445,7 @@ export class RequestRouter {
     const shard = this.#table.shardOf(slot);
     if (shard === null) return null;
     if (this.#reads === 'primary' || !isRead || needsPrimary) return shard.primary;
+    if (lane.client.needsPrimary) return shard.primary;
     // A read need not wait for requests that are in flight to another node of the shard.
     return lane.inFlight > 0 ? lane.node : readerOf(shard, this.#reads, this.#zone);
   }
