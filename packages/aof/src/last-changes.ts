@@ -14,6 +14,7 @@ import { isOpenAfter } from './transactions.ts';
 
 const UNKNOWN = -1;
 
+/** The last commands of the files that its readers have read. */
 export class LastChanges {
   /** Every change after this offset is kept. */
   fromOffset: number = Number.POSITIVE_INFINITY;
