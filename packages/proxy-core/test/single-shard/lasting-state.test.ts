@@ -180,7 +180,7 @@ describe('NOREPLICAS', () => {
     const client = scene.connect();
     const script = "redis.call('INCR', KEYS[1]) return {err = 'NOREPLICAS x'}";
     for (let i = 0; i < 2; i++)
-      expect(shown(client.call('EVAL', script, 1, 'a'))).toBe('-NOREPLICAS x');
+      expect(shown(client.call('EVAL', script, '1', 'a'))).toBe('-NOREPLICAS x');
     expect(client.call('GET', 'a')).toBe('2');
   });
 });
