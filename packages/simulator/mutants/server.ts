@@ -155,14 +155,14 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/replication/snapshot-sender.ts',
-        find: 'const { host, time, open, input, dataPath, keyDelayMs } = this.#parts; const pieces = new SnapshotReader(new SnapshotSource(open(content), time, keyDelayMs), time);',
+        find: 'const { host, time, open, input, dataPath, keyDelayMs } = this.#parts; const source = atPaceOf(time, new SnapshotSource(open(content), time, keyDelayMs));',
         replace: `const { host, time, open, input, dataPath, keyDelayMs } = this.#parts;
     if (!(content instanceof Array)) {
       const late = [open(content)];
       host.time.after(20, () => this.start(snapshot, framing, late));
       return;
     }
-    const pieces = new SnapshotReader(new SnapshotSource(content[0], time, keyDelayMs), time);`,
+    const source = atPaceOf(time, new SnapshotSource(content[0], time, keyDelayMs));`,
       },
     ],
     options: SYNCHRONIZED,
