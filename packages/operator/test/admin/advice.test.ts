@@ -9,6 +9,7 @@ import { setupNotes } from '../../src/health/setup-notes.ts';
 import { checkHealth, type FindingCode } from '../../src/index.ts';
 import { joined } from '../automation/joined.ts';
 import { Folder } from './folder.ts';
+import { addReplica, created, recover, remove } from './operations.ts';
 import { LIBRARY, QUICK, Site } from './site.ts';
 
 interface Case {
@@ -21,23 +22,6 @@ interface Case {
 
 const ALWAYS = { appendonly: 'yes', appendfsync: 'always' };
 const DISK_FULL = { code: 'ENOSPC', step: 'write', message: 'No space left on device' };
-
-const recover = (site: Site) => site.operate({ name: 'recover' });
-const remove = (site: Site, node: number) =>
-  site.operate({ name: 'remove-node', node: site.name(node) });
-const addReplica = (site: Site, node: number, of: number | 'any') =>
-  site.operate({
-    name: 'add-node',
-    address: site.address(node),
-    replicaOf: of === 'any' ? of : site.name(of),
-  });
-
-/** A cluster of the first `count` nodes. */
-function created(site: Site, count: number, replicas: number, durable = false): Site {
-  const seeds = Array.from({ length: count }, (_, node) => site.address(node));
-  site.operate({ name: 'create', replicas, durable }, { seeds });
-  return site;
-}
 
 const NOTES: readonly FindingCode[] = ['LOST_WRITES', 'FLAG_IGNORED', 'CLOCKS_DIFFER'];
 
