@@ -215,6 +215,10 @@ await stop([7778, ...RESTORED]);
 await incident('growth to two shards', async () => {
   await tool('single-shard', listOf([STORE[0]]), 'off', '--yes');
   start(ADDED);
+  // `scale` waits for the move only if it finds enough nodes.
+  await until(async () =>
+    (await Promise.all(ADDED.map(fieldsOf))).every((one) => one.join_ready === '1'),
+  );
   await tool('scale', listOf([STORE[0]]), '--shards', '2', '--yes');
   await whole([...STORE, ...ADDED]);
 });

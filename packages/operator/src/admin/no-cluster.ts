@@ -5,7 +5,8 @@ import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { ClusterView } from '@slotmesh/slot-migration';
 import { ownEntryOf } from '@slotmesh/slot-migration/internal';
 import { refuse } from './errors.ts';
-import { ownersOf, type SurveyedNode } from './survey.ts';
+import { listOf } from './node-names.ts';
+import { isLive, ownersOf, type SurveyedNode } from './survey.ts';
 
 /** The views of all nodes that answer show neither slots nor a second node. */
 export function knowNoCluster(views: readonly ClusterView[]): boolean {
@@ -30,9 +31,19 @@ export function refuseNoCluster(name: string): never {
   );
 }
 
+/** What to do for nodes with `--join` that have keys and know no cluster. Null unless all nodes that answer are alone, and one is such a node. */
+export function lostTableAdvice(nodes: readonly SurveyedNode[]): string | null {
+  const live = nodes.filter(isLive);
+  const lost = live.filter(({ report }) => report.info.get('join_state') === 'adopting');
+  if (lost.length === 0 || !knowNoCluster(live.map(({ report }) => report.view))) return null;
+  return `A node with keys and without its nodes.conf joins no cluster. Stop ${listOf(lost)}, move the data away, and start with an empty folder. If the cluster then lacks those keys, 'slotmesh import' reads them`;
+}
+
 /** A node that has not joined yet would report that there is nothing to do. @throws AdminError */
 export function requireJoined(nodes: readonly SurveyedNode[]): void {
   if (ownersOf(nodes).length > 0) return;
+  const advice = lostTableAdvice(nodes);
+  if (advice !== null) refuse(advice);
   const blank = nodes.filter(({ report }) => report?.info.get('join_state') === 'blank');
   if (blank.length === 0) return;
   refuse(`${blank[0].name} has not joined a cluster yet. Wait, or give the addresses of all nodes`);

@@ -2,7 +2,7 @@
 
 import { isSyncing } from '../admin/agreement.ts';
 import { hasSteward } from '../admin/cluster-record.ts';
-import { knowNoCluster } from '../admin/no-cluster.ts';
+import { knowNoCluster, lostTableAdvice } from '../admin/no-cluster.ts';
 import { listOf } from '../admin/node-names.ts';
 import {
   hasJoinList,
@@ -68,7 +68,7 @@ function adviceForStart({ code }: Finding, nodes: readonly SurveyedNode[]): stri
   if (states.length > 0 && (isAlone || isNew || states.includes('founding'))) {
     const isOfStart = SLOTLESS.has(code) || OUTAGES.has(code) || code === 'VIEWS_DIFFER';
     return isOfStart
-      ? 'Start all nodes of --join, and wait: they form the cluster by themselves.'
+      ? `${lostTableAdvice(nodes) ?? 'Start all nodes of --join, and wait: they form the cluster by themselves'}.`
       : null;
   }
   return isAlone && SLOTLESS.has(code) ? ADVICE.noCluster : null;
@@ -91,13 +91,18 @@ function adviceForRunning(finding: Finding, nodes: readonly SurveyedNode[]): str
   return `${first} for ${listOf(busy)} to load the data, which can take minutes.`;
 }
 
-function adviceForSetup({ code, advice }: Finding, nodes: readonly SurveyedNode[]): string {
+function adviceForSetup(
+  { code, advice, message }: Finding,
+  nodes: readonly SurveyedNode[],
+): string {
   if (code === 'MEMORY_NEAR_LIMIT' && nodes.some(isSingleShard)) {
     return 'Delete keys, or give all nodes more memory: raise --memory-limit or maxmemory.';
   }
   if (!hasSteward(nodes)) return advice;
   if (code === 'MEMORY_NEAR_LIMIT')
     return "Give it more memory, delete keys, or add a shard with 'scale'.";
+  if (advice === ADVICE.nodeSilent && message.includes('another node has its address'))
+    return "A blank node there takes its place by itself. Otherwise run 'check' with that address.";
   if (advice === ADVICE.nodeSilent) return `Start it again, or replace it by ${BLANK_NODE}.`;
   const lacksReplica =
     code === 'TOO_FEW_REPLICAS' || (code === 'DURABLE_STALL' && advice.includes('add-node'));

@@ -143,7 +143,7 @@ it('keeps a primary while its replicas synchronize for long', () => {
 });
 
 it('gives no slots to a node that has lost only its nodes.conf', () => {
-  const { site, primary, shard } = store();
+  const { site, primary, replicas, shard } = store();
   const keys = new Map<number, string>();
   for (let i = 0; keys.size < 16_384; i++) keys.set(keySlot(`${i}`), `${i}`);
   site.call(primary, 'MSET', ...[...keys.values()].flatMap((key) => [key, 'old']));
@@ -155,6 +155,11 @@ it('gives no slots to a node that has lost only its nodes.conf', () => {
   expect(site.call(primary, 'GET', 'b')).toMatch(/^-CLUSTERDOWN/);
   expect(tableOf(site, primary).assignedSlotCount).toBe(0);
   expect(field(site, primary, 'join_waits_for')).toContain('move its folder away');
+  site.seed = replicas[0];
+  expect(site.findings()[0].advice).toContain("run 'check' with that address");
+  site.seed = primary;
+  expect(site.findings()[0].advice).toContain('start with an empty folder');
+  expect(() => site.operate({ name: 'recover' })).toThrow('start with an empty folder');
   wipe(site, primary);
   site.start(primary);
   awaitWhole(site, shard);

@@ -170,7 +170,7 @@ export class Joining {
     const other = contacts.find(
       ({ id, kind }) => kind !== 'blank' && topology.find(id) === NO_NODE,
     );
-    if (other !== undefined) {
+    if (other !== undefined && (other.kind === 'member' || advice === '')) {
       const name = addressText(other.address);
       return waiting(
         `an operator: this node has data, and is not in the cluster of ${name}${advice}`,

@@ -406,6 +406,11 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   // ---- questions ---------------------------------------------------------------------------------------------------
 
+  get nodeId(): string {
+    const { topology } = this.#parts.cluster;
+    return topology.idOf(topology.self);
+  }
+
   get dataId(): string {
     return this.#identity.id;
   }

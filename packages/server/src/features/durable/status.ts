@@ -10,6 +10,7 @@ import { brokenSetting } from './settings.ts';
 
 interface ShardState {
   readonly machine: Durability;
+  readonly nodeId: string;
   readonly acknowledges: Acknowledges;
   readonly waits: MemberWaits;
   readonly disk: DiskHealth;
@@ -40,6 +41,8 @@ export function stallOf(shard: ShardState, config: Config): [cause: string, reas
     const reason = `The data were last on ${stall.nodes}. This cache starts empty when all of them are back without the data, or after 'slotmesh recover'`;
     return [stall.cause, reason];
   }
+  if (stall?.cause === 'keepers' && stall.nodes.join() === shard.nodeId)
+    return [stall.cause, 'Waiting until this node, as a keeper, has saved its nodes.conf'];
   if (stall !== null) return [stall.cause, CAUSES[stall.cause](stall.nodes.join(','))];
   if (role !== 'outsider') return ['none', ''];
   const setting = brokenSetting(config);
