@@ -98,6 +98,7 @@ export class Cluster implements LinkHost {
   #owners: ReadonlySet<ClusterNode> = new Set();
   readonly #formerOwners: WeakSet<ClusterNode> = new WeakSet();
   #hasLearned = false;
+  #loggedShardCount = 0;
   #isStopped = false;
   /** Until this time, unknown commands wait for those of the nodes. */
   #learningEndMs = Number.POSITIVE_INFINITY;
@@ -323,7 +324,9 @@ export class Cluster implements LinkHost {
   *#learn(): Task<void> {
     this.#hasLearned = true;
     const shards = [...this.table.shards];
-    this.#log.notice(`The cluster has ${shards.length} primaries`);
+    if (shards.length !== this.#loggedShardCount)
+      this.#log.notice(`The cluster has ${shards.length} primaries`);
+    this.#loggedShardCount = shards.length;
     const [{ primary }] = shards;
     try {
       const greeting = this.accesses.plainGreeting(null);
@@ -375,8 +378,10 @@ export class Cluster implements LinkHost {
       for (const link of links) {
         // A full synchronization replaces the scripts of a replica.
         if (!primaries.has(link.node)) link.scripts.doubt();
+        else link.isOnlyAsked = false;
         const silentMs = link.waiting > 0 ? nowMs - link.activeMs : 0;
-        const isNeeded = reads ? present.has(link.node) : primaries.has(link.node);
+        // A new primary imports its first slot. It is in no table yet, and has not been replaced.
+        const isNeeded = link.isOnlyAsked || (reads ? present : primaries).has(link.node);
         const limitMs = isNeeded ? this.#settings.nodeTimeoutSeconds * 1000 : REPLACED_TIMEOUT_MS;
         if (silentMs > limitMs) {
           link.node.isReachable = false;

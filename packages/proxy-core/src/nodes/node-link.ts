@@ -88,6 +88,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** When the node has shown a sign of life, or was sent a request while no other one was waiting. */
   activeMs: number;
   readonly scripts: LinkScripts;
+  /** All requests have followed an ASK, and the node has owned no slot. Null before the first request. */
+  isOnlyAsked: boolean | null = null;
   readonly #host: LinkHost;
   readonly #observer: ReplyObserver | null;
   readonly #connection: Connection;
@@ -165,6 +167,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       // Commands on a connection without an observer may block.
       this.#isMeasuring = this.#isReady && this.#observer !== null;
     }
+    this.isOnlyAsked = isAsking && this.isOnlyAsked !== false;
     this.scripts.prepare(request);
     const isScript = runsScript(request);
     // After READONLY, a primary that has become a replica would run a script up to its first write, instead of redirecting it.
