@@ -323,7 +323,8 @@ const ROWS: readonly Row[] = [
       },
     ],
     options: runs('lost-primary'),
-    foundBy: ['N3'],
+    // N4 if the client that waits is the audit.
+    foundBy: ['N3', 'N4'],
     seedsMean: 2,
   },
   {

@@ -142,6 +142,9 @@ export const DATA_RULES: readonly Invariant[] = [
             return streams.origin({ id: one, offset }).id;
           });
           if (from === to) return null;
+          // With durable writes a replica may move over bytes without a change. It must then have the data of its new place.
+          const mayMove = node.replication.membership !== null;
+          if (mayMove && streams.agrees({ id, offset }, node.data.digest)) return null;
           return `goes on at ${offset} of ${to.slice(0, 8)}, and was in ${from.slice(0, 8)}`;
         },
       };
