@@ -67,6 +67,8 @@ function addFeatures(
   definitions.open();
   const automation = cluster.features.add(new Automation(parts));
   if (automation.isOn) cluster.automation = automation;
+  // A node without data files has no load that would report its state to the commands.
+  if (automation.isFounding) parts.server.processor.stateChanged();
   cluster.sentinel = cluster.features.add(new Sentinel(parts)).dataClients;
 }
 

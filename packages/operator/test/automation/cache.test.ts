@@ -52,3 +52,18 @@ it("serves again after 'recover' if the primary never returns", () => {
   site.operate({ name: 'recover' }, { seeds: others.map((node) => site.address(node)) });
   awaitMiss(site);
 });
+
+it('takes no write after a restart in the founding, which would end without durable writes', () => {
+  const site = machines(3, flags(1, 2, CACHE));
+  site.start(0, 1, 2);
+  site.servers.time.advanceUntil(() => primaries(site).length > 0, 60_000);
+  site.servers.advance(1);
+  const [primary] = primaries(site);
+  site.kill(0, 1, 2);
+  site.start(primary);
+  site.servers.advance(3000);
+  expect(site.call(primary, 'SET', 'b', '1')).toMatch(/^-/);
+  site.start(...[0, 1, 2].filter((node) => node !== primary));
+  awaitReady(site, 0, 1, 2);
+  expect(site.call(primary, 'INFO', 'slotmesh')).toContain('durable_mode:on');
+});

@@ -1,4 +1,4 @@
-// Keeps events that repeat from filling the log: each is reported once a minute.
+// Keeps events that repeat from filling the log: each is reported once a minute, or as often as its caller says.
 
 import type { HostTime } from './host.ts';
 
@@ -6,9 +6,11 @@ const REPEAT_MS = 60_000;
 
 export class RepeatFilter {
   readonly #time: HostTime;
+  readonly #repeatMs: number;
   readonly #reportedMs = new Map<string, number>();
 
-  constructor(time: HostTime) {
+  constructor(time: HostTime, repeatMs: number = REPEAT_MS) {
+    this.#repeatMs = repeatMs;
     this.#time = time;
   }
 
@@ -16,7 +18,7 @@ export class RepeatFilter {
   passes(event: string): boolean {
     const nowMs = this.#time.monotonicMs();
     for (const [known, atMs] of this.#reportedMs) {
-      if (nowMs - atMs >= REPEAT_MS) this.#reportedMs.delete(known);
+      if (nowMs - atMs >= this.#repeatMs) this.#reportedMs.delete(known);
     }
     if (this.#reportedMs.has(event)) return false;
     this.#reportedMs.set(event, nowMs);

@@ -1,7 +1,7 @@
 import { MemoryServers } from '@slotmesh/memory-host';
 import { expect, it } from 'vitest';
 
-it('logs a failing link to the primary once a minute, and at once after the link has worked', () => {
+it('logs a failing link to the primary once in ten seconds, and at once after the link has worked', () => {
   const lines: string[] = [];
   const servers = new MemoryServers(2, { log: (_, line) => lines.push(line) });
   const [primary, replica] = servers.nodes;
@@ -12,7 +12,7 @@ it('logs a failing link to the primary once a minute, and at once after the link
   replica.start();
   servers.advance(1);
   servers.call(1, 'REPLICAOF', primary.address, `${primary.port}`);
-  expect(countAfter(70_000)).toBe(2);
+  expect(countAfter(15_000)).toBe(2);
   primary.start();
   expect(countAfter(3000)).toBe(0);
   primary.kill();
