@@ -67,3 +67,23 @@ it('takes no write after a restart in the founding, which would end without dura
   awaitReady(site, 0, 1, 2);
   expect(site.call(primary, 'INFO', 'slotmesh')).toContain('durable_mode:on');
 });
+
+it('serves in both shards as soon as they have started empty, although their primaries had stepped down', () => {
+  const site = joined(2, 2, { ...CACHE, 'cluster-node-timeout': '10000' });
+  const [all, owners] = [running(site), primaries(site)];
+  const replicaOf = (owner: number) =>
+    all.find(
+      (node) =>
+        site.servers.nodes[node].server.replication.machine.primaryAddress?.nodeId ===
+        site.id(owner),
+    ) as number;
+  const late = owners.map(replicaOf);
+  site.kill(...all);
+  site.start(...all.filter((node) => !late.includes(node)));
+  site.servers.advance(3000);
+  expect(site.call(owners[0], 'CLUSTER', 'NODES')).toContain('master,fail');
+  site.start(...late);
+  site.servers.advance(6000);
+  expect(site.call(owners[0], 'CLUSTER', 'NODES')).not.toContain('master,fail');
+  expect([site.ask('GET', 'a'), site.ask('GET', 'b')]).toEqual([null, null]);
+});
