@@ -3,12 +3,12 @@
 //
 // The stream has bytes that the file has not, so the offset of a seal does not place the commands before it. A comment `#STREAM:N`
 // says that the command or transaction before it ends at offset N. Those that follow in the same batch without a comment are as long
-// in the stream as in the file.
+// in the stream as in the file. A new file has `#UNCHANGED:N` at its start: the last change before it was at offset N.
 
 import { encodeCommand, latin1 } from '@slotmesh/resp';
 import { isWord } from '@slotmesh/resp/internal';
 import { AofReader } from './reader.ts';
-import { parseSeal, STREAM_PREFIX } from './seal.ts';
+import { parseSeal, STREAM_PREFIX, UNCHANGED_PREFIX } from './seal.ts';
 import { beginsSeal } from './seal-search.ts';
 import { isOpenAfter } from './transactions.ts';
 
@@ -30,6 +30,8 @@ export class LastChanges {
   #database = 0;
   #offset = UNKNOWN;
   #isInTransaction = false;
+  /** Counts once a seal covers its comment. */
+  #unchangedSince = Number.POSITIVE_INFINITY;
   /** A change since the last seal with an offset cannot be sent. */
   #hasGap = true;
 
@@ -96,19 +98,25 @@ export class LastChanges {
       return;
     }
     const [text, { length }] = [latin1(line), this.#endOffsets];
+    if (text.startsWith(UNCHANGED_PREFIX))
+      this.#unchangedSince = Number(text.slice(UNCHANGED_PREFIX.length));
     if (!text.startsWith(STREAM_PREFIX) || length === this.#sealedCount) return;
     this.#offset = Number(text.slice(STREAM_PREFIX.length));
     this.#endOffsets[length - 1] = this.#offset;
   }
 
   #seal(offset: number | undefined): void {
+    const unchangedSince = this.#unchangedSince;
+    this.#unchangedSince = Number.POSITIVE_INFINITY;
     this.#offset = UNKNOWN;
+    // A restored file continues without a history, and then with a new one. The earlier offsets mean nothing there.
+    this.#hasGap ||= offset === undefined || offset < (this.#endOffsets.at(-1) ?? 0);
     if (offset === undefined) return;
     if (this.#hasGap || this.#endOffsets.includes(UNKNOWN, this.#sealedCount)) {
       [this.#endOffsets, this.#starts, this.#databases] = [[], [], []];
       this.#length = 0;
       this.fromOffset = offset;
-    }
+    } else if (unchangedSince < this.fromOffset) this.fromOffset = unchangedSince;
     // A replica goes back over bytes without a change.
     this.fromOffset = Math.min(this.fromOffset, offset);
     this.#sealedCount = this.#endOffsets.length;

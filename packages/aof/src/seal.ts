@@ -11,6 +11,7 @@ export const SEAL_PREFIX = '#SEAL:';
 export const HISTORY_PREFIX = '#HISTORY:';
 /** See last-changes.ts. */
 export const STREAM_PREFIX = '#STREAM:';
+export const UNCHANGED_PREFIX = '#UNCHANGED:';
 /** With its line end. */
 export const SEAL_BYTES_MAX = 320;
 /** ` l=`, eight digits, CR and LF. */

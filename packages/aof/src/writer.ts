@@ -10,6 +10,7 @@ import {
   SEAL_BYTES_MAX,
   type Seal,
   STREAM_PREFIX,
+  UNCHANGED_PREFIX,
   writeSeal,
 } from './seal.ts';
 import { isOpenAfter } from './transactions.ts';
@@ -139,6 +140,11 @@ export class AofWriter {
     if (this.#isInTransaction || offset === this.#streamOffset) return;
     this.#streamOffset = offset;
     this.#text(`${STREAM_PREFIX}${offset}\r\n`);
+  }
+
+  /** Says that the stream has had no change between `offset` and this place. See last-changes.ts. @internal */
+  unchangedSince(offset: number): void {
+    this.#text(`${UNCHANGED_PREFIX}${offset}\r\n`);
   }
 
   /** Keeps views of the long arguments, if their buffer is not used again. A copy of 100 MB would stall the server for as long as the command has. */

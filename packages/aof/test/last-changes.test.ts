@@ -59,7 +59,7 @@ it('gives exactly the changes after each offset that it covers, and covers all o
       const reader = changes.reader(0, keptFrom);
       reader.push(Buffer.concat(pieces));
       while (reader.next() !== null);
-      if (keptFrom === 0 && units.every(({ kind }) => kind === 'write'))
+      if (keptFrom === 0 && units.every(({ kind, seal }) => kind === 'write' && seal !== 'inside'))
         expect(changes.fromOffset).toBe(100);
       expect(changes.lastChange).toBeGreaterThanOrEqual(offset);
       expect(changes.transactionAfter(offset, 5)).toEqual([]);
@@ -78,3 +78,28 @@ it('gives exactly the changes after each offset that it covers, and covers all o
     { numRuns: 300 },
   );
 });
+
+it.each([50, 5000])(
+  'gives no command of the history before a restore, if the new one is at offset %i',
+  (later) => {
+    const [writer, pieces] = [new AofWriter({ seed: 1 }), [] as Uint8Array[]];
+    const seal = (offset: number | null, mark?: 'open') => {
+      const history = offset === null ? null : { id: 'a'.repeat(40), offset, streamDb: 0 };
+      pieces.push(...writer.seal({ timeMs: 0, syncedBytes: 0, mark, history }));
+    };
+    const command = new CommandDecoder();
+    command.push(encodeCommand(['INCR', 'a']));
+    command.next();
+    seal(100, 'open');
+    writer.commandAt(0, command, 200);
+    seal(200);
+    seal(null, 'open');
+    seal(later);
+    const changes = new LastChanges();
+    const reader = changes.reader(0, 0);
+    reader.push(Buffer.concat(pieces));
+    while (reader.next() !== null);
+    expect([changes.fromOffset, changes.lastChange]).toEqual([later, later]);
+    expect(changes.transactionAfter(changes.fromOffset, 0)).toEqual([]);
+  },
+);

@@ -7,6 +7,8 @@ import type { CopyPosition } from './copies/position.ts';
 export class FullSync {
   /** That of the snapshot. Its id is empty after SYNC, which names none. */
   readonly position: CopyPosition;
+  /** See `History`. */
+  readonly lastChange: number;
   /** The snapshot is not read until these writes are saved. */
   unsaved: GivenUp | null;
   /** Null until its first line has come. */
@@ -20,7 +22,8 @@ export class FullSync {
     readonly isSynced: boolean;
   } | null = null;
 
-  constructor(position: CopyPosition, unsaved: GivenUp | null) {
+  constructor(position: CopyPosition, lastChange: number, unsaved: GivenUp | null) {
+    this.lastChange = lastChange;
     this.position = position;
     this.unsaved = unsaved;
   }

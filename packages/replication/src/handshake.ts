@@ -2,7 +2,12 @@
 
 import type { ReplicationOptions } from './contract.ts';
 import { type CopyPosition, formatPosition, parsePosition, positionAt } from './copies/position.ts';
-import { formatResumption, parseResumption, type Resumption } from './resumption.ts';
+import {
+  announcedLastChange,
+  formatResumption,
+  parseResumption,
+  type Resumption,
+} from './resumption.ts';
 import { parseInteger } from './text.ts';
 
 /** Valkey writes snapshots that this version of Valkey can read. Other primaries do not know the option. */
@@ -23,7 +28,7 @@ export interface ContinueReply {
 
 /** `unknown`: the primary does not know PSYNC. */
 export type PsyncReply =
-  | { readonly kind: 'full'; readonly position: CopyPosition }
+  | { readonly kind: 'full'; readonly position: CopyPosition; readonly lastChange: number }
   | ContinueReply
   | { readonly kind: 'retryLater' | 'badProtocol' | 'unknown' };
 
@@ -90,12 +95,14 @@ export function parsePsyncReply(reply: string): PsyncReply {
   const resumption = resume === undefined ? null : parseResumption(resume);
   if (resume !== undefined && resumption === null) return { kind: 'badProtocol' };
   const [line, suffix] = head.split(` ${POSITION}`);
-  const position = parsePosition(suffix);
+  const [positionText, more = ''] = suffix?.split(' ') ?? [];
+  const position = parsePosition(positionText);
   if (line.startsWith('+FULLRESYNC')) {
     const [, id, digits] = /^\+FULLRESYNC ([0-9a-fA-F]{40}) (\d+)$/.exec(line) ?? [];
     const offset = digits === undefined ? undefined : parseInteger(digits);
     if (offset === undefined || offset > Number.MAX_SAFE_INTEGER) return { kind: 'badProtocol' };
-    return { kind: 'full', position: position ?? positionAt(id.toLowerCase(), offset) };
+    const lastChange = Math.min(announcedLastChange(more) ?? offset, offset);
+    return { kind: 'full', position: position ?? positionAt(id.toLowerCase(), offset), lastChange };
   }
   if (line.startsWith('+CONTINUE')) {
     const id = line.slice('+CONTINUE '.length).toLowerCase();

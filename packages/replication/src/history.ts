@@ -217,14 +217,18 @@ export class History {
   }
 
   /** Adopts the position of a loaded snapshot. If the primary has sent no id, a new one is drawn. */
-  adopt({ id, offset, lastWrite, line }: CopyPosition, db: number): void {
+  adopt(
+    { id, offset, lastWrite, line }: CopyPosition,
+    db: number,
+    lastChange: number = offset,
+  ): void {
     this.forget();
     this.#offset = offset;
     if (id !== '') this.id = id;
     this.lastWrite = lastWrite;
     this.line = line;
-    this.lastChange = offset;
-    this.origin = this.position;
+    this.lastChange = lastChange;
+    this.origin = { id: this.id, offset: lastChange };
     this.db = db;
   }
 

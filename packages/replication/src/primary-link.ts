@@ -242,12 +242,12 @@ export class PrimaryLink {
     }
     this.#promotionsAsked = null;
     const reply = parsePsyncReply(line);
-    if (reply.kind === 'full') this.#beginFullSync(reply.position);
+    if (reply.kind === 'full') this.#beginFullSync(reply.position, reply.lastChange);
     else if (reply.kind === 'continue') this.#continue(line, reply);
     else if (reply.kind !== 'unknown') this.#fail(reply.kind, line);
     else {
       this.#context.notice({ kind: 'primaryRefusedOption', option: 'PSYNC', reply: line });
-      this.#beginFullSync(positionAt('', 0));
+      this.#beginFullSync(positionAt('', 0), 0);
       if (this.#link !== 0) this.#send(latin1Bytes('SYNC\r\n'));
     }
   }
@@ -278,13 +278,13 @@ export class PrimaryLink {
 
   // ---- a full synchronization ---------------------------------------------------------------------------------------
 
-  #beginFullSync(position: CopyPosition): void {
+  #beginFullSync(position: CopyPosition, lastChange: number): void {
     const { history, saver } = this.#context;
     this.#context.notice({ kind: 'fullSyncStarted', id: position.id, offset: position.offset });
     this.state = 'transfer';
     const own = this.#forgotten ?? history.position;
     const unsaved = saver && givenUpFor(position, own, history.log);
-    this.#sync = new FullSync(position, unsaved);
+    this.#sync = new FullSync(position, lastChange, unsaved);
     if (unsaved !== null) this.#context.push({ kind: 'linkPause', link: this.#link });
     this.#awaitSave(this.#sync);
   }
@@ -369,7 +369,7 @@ export class PrimaryLink {
     const { id, offset } = sync.position;
     this.#sync = null;
     this.#forgotten = null;
-    history.adopt(sync.position, streamDb);
+    history.adopt(sync.position, streamDb, sync.lastChange);
     history.openLog(options.backlogBytes, false);
     this.canContinue = id !== '';
     this.#acks.areExpected = id !== '';

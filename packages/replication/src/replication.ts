@@ -479,6 +479,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     if (isHistory(saved)) this.#context.history.noteLoaded(changes, saved.id, saved.streamDb);
   }
 
+  /** The data are the same at every offset from this one on. @internal */
+  get lastChange(): number {
+    return this.#context.history.lastChange;
+  }
+
   /** The length and the destination of the bridge with which the stream begins, until it is executed. @internal */
   get bridge(): { readonly bridgeBytes: number; readonly offset: number } | null {
     return this.#link.inflow.bridged;

@@ -56,7 +56,7 @@ export function findResumption(
   return at(loaded.offset, loaded.db, loaded.changes.transactionAfter(fork.offset, loaded.db));
 }
 
-/** The value of `REPLCONF capa` by which a replica allows a resumption. */
+/** A replica allows a resumption by this value of `REPLCONF capa`. A primary then adds its own to `+FULLRESYNC`. */
 export function lastChangeCapability({ lastChange }: History): string {
   return `last-change:${lastChange}`;
 }

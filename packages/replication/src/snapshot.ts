@@ -16,6 +16,7 @@ import { sendBytes } from './outflow.ts';
 import { type Replica, sameContent } from './replica.ts';
 import type { ReplicaTable } from './replica-table.ts';
 import { randomId } from './replication-id.ts';
+import { lastChangeCapability } from './resumption.ts';
 import { errorReply } from './text.ts';
 
 /** `asked`: not taken yet. `taken`: waiting for its length. `sending`: its chunks are being sent. */
@@ -148,9 +149,11 @@ export class Snapshots {
     if (this.#context.isPrimary) history.db = NO_DB;
     this.#table.holdLog();
     if (!replica.isPrePsync) {
+      const mayResume = replica.position !== null && Number.isFinite(replica.lastChange);
+      const more = mayResume ? ` ${lastChangeCapability(history)}` : '';
       this.#context.reply(
         replica.client,
-        `+FULLRESYNC ${id} ${offset}${positionSuffix(replica, snapshot)}\r\n`,
+        `+FULLRESYNC ${id} ${offset}${positionSuffix(replica, snapshot)}${more}\r\n`,
       );
     }
   }

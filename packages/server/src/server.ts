@@ -157,6 +157,7 @@ export class Server implements ServerParts {
       persistence: this.persistence,
       processor: () => this.processor,
       history: () => this.replication.savedHistory(),
+      lastChange: () => this.replication.position.lastChange,
       commandEnd: () => this.replication.position.commandEnd,
       isReplica: () => this.replication.role === 'replica',
       isTorn: () => this.replication.isTorn,

@@ -132,3 +132,35 @@ it.each([
   awaitWhole(site, shard);
   expect(fullSyncs(site, shard)).toBe(snapshots);
 });
+
+it.each(['a snapshot', 'a rewrite and a restart'])(
+  'continues with a replica whose primary has lost the marks in between by %s',
+  (how) => {
+    const {
+      site,
+      primary,
+      replicas: [away, heir],
+      shard,
+    } = store();
+    const isMember = () => serverOf(site, heir).cluster?.durable?.isMember === true;
+    site.kill(away);
+    site.servers.advance(3000);
+    if (how === 'a snapshot') {
+      site.kill(heir);
+      const { files } = site.servers.nodes[heir].disk;
+      for (const path of files.keys()) if (path.includes('appendonly')) files.delete(path);
+    } else {
+      site.call(heir, 'BGREWRITEAOF');
+      site.servers.advance(1000);
+      site.kill(heir);
+    }
+    site.start(heir);
+    site.servers.advance(3000);
+    until(site, isMember);
+    expect(site.call(heir, 'CLUSTER', 'FAILOVER')).toBe('OK');
+    until(site, () => ownerOfB(site) !== primary);
+    site.start(away);
+    awaitWhole(site, shard);
+    expect([ownerOfB(site), fullSyncs(site, [heir])]).toEqual([heir, 0]);
+  },
+);

@@ -92,6 +92,12 @@ export class OwnPosition {
     return machine.offset + this.stream.pendingBytes;
   }
 
+  /** With durable writes: the offset of the last change. Otherwise, and until the first data are loaded, -1. */
+  get lastChange(): number {
+    const { membership, lastChange } = this.#owner.machine;
+    return membership === null || this.#countedChanges === null ? -1 : lastChange;
+  }
+
   /** What the files have to name; null if the data have no history. */
   get saved(): SavedHistory | null {
     if (!this.#isUnshared) this.update();

@@ -57,6 +57,8 @@ export interface AppenderOwner {
   readonly writeDelayMs: number;
   /** The replication history of the data as they are now. */
   history(): AofHistory | null;
+  /** See `OwnPosition.lastChange`. */
+  lastChange?(): number;
   /** Has the present file flushed at the end of this turn. */
   schedule(): void;
   /** A write or an fsync has ended. */
@@ -129,7 +131,10 @@ export class Appender {
     this.#seal({ mark: 'open', previousBytes });
     // An opening seal covers nothing, so the line of the history needs another one. A loaded file has its line already, and must get
     // nothing more before its opening seal is synced: a longer torn end would look like damage.
-    if (isNew && this.#sealedHistory?.line) this.#seal({}, this.#sealedHistory);
+    const lastChange = isNew ? (owner.lastChange?.() ?? -1) : -1;
+    if (lastChange >= 0) writer.unchangedSince(lastChange);
+    if (isNew && (this.#sealedHistory?.line || lastChange >= 0))
+      this.#seal({}, this.#sealedHistory);
     this.#needsWitness = true;
   }
 

@@ -48,6 +48,7 @@ export interface WritePathParts {
   readonly history: () => AofHistory | null;
   /** See `OwnPosition.commandEnd`. */
   readonly commandEnd: () => number;
+  readonly lastChange: () => number;
   readonly isReplica: () => boolean;
   /** This replica is about to replace its primary, and waits until it has synced everything. */
   readonly isTakingOver: () => boolean;
@@ -96,6 +97,10 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
     this.time = parts.time;
     this.history = parts.history;
     parts.turn.setStage('appendOnly', this);
+  }
+
+  lastChange(): number {
+    return this.#parts.lastChange();
   }
 
   get isPromised(): boolean {
