@@ -6,7 +6,7 @@
 // in the stream as in the file. A new file has `#UNCHANGED:N` at its start: the last change before it was at offset N.
 
 import { encodeCommand, latin1 } from '@slotmesh/resp';
-import { isWord } from '@slotmesh/resp/internal';
+import { isReceiptNote, isWord } from '@slotmesh/resp/internal';
 import { AofReader } from './reader.ts';
 import { parseSeal, STREAM_PREFIX, UNCHANGED_PREFIX } from './seal.ts';
 import { beginsSeal } from './seal-search.ts';
@@ -30,6 +30,8 @@ export class LastChanges {
   #database = 0;
   #offset = UNKNOWN;
   #isInTransaction = false;
+  /** The last command has opened or ended a link with receipts, which is no change. */
+  #isAfterNote = false;
   /** Counts once a seal covers its comment. */
   #unchangedSince = Number.POSITIVE_INFINITY;
   /** A change since the last seal with an offset cannot be sent. */
@@ -67,9 +69,14 @@ export class LastChanges {
     this.#isInTransaction = isOpenAfter(reader, wasOpen);
     const isSelect = reader.count === 2 && isWord(reader, 0, 'SELECT');
     if (isSelect) this.#database = Number(latin1(reader.buffer, reader.starts[1], reader.ends[1]));
+    const isReceipt = isReceiptNote(reader);
     // Notes about moving slots and imports differ between the file and the stream.
-    this.#hasGap ||= !isKept || isWord(reader, 0, 'ECHO') || isWord(reader, 0, 'CLUSTER');
-    if (this.#hasGap) return;
+    const differs = (isWord(reader, 0, 'ECHO') && !isReceipt) || isWord(reader, 0, 'CLUSTER');
+    this.#hasGap ||= !isKept || differs;
+    this.#isAfterNote = isReceipt && !wasOpen;
+    if (this.#isAfterNote && this.#offset !== UNKNOWN)
+      this.#offset += reader.entryEnd - reader.entryStart;
+    if (this.#hasGap || this.#isAfterNote) return;
     if (!wasOpen && !isSelect) {
       this.#starts.push(this.#length);
       this.#databases.push(this.#database);
@@ -100,9 +107,10 @@ export class LastChanges {
     const [text, { length }] = [latin1(line), this.#endOffsets];
     if (text.startsWith(UNCHANGED_PREFIX))
       this.#unchangedSince = Number(text.slice(UNCHANGED_PREFIX.length));
-    if (!text.startsWith(STREAM_PREFIX) || length === this.#sealedCount) return;
+    if (!text.startsWith(STREAM_PREFIX)) return;
+    if (length === this.#sealedCount && !this.#isAfterNote) return;
     this.#offset = Number(text.slice(STREAM_PREFIX.length));
-    this.#endOffsets[length - 1] = this.#offset;
+    if (!this.#isAfterNote) this.#endOffsets[length - 1] = this.#offset;
   }
 
   #seal(offset: number | undefined): void {

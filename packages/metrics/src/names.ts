@@ -207,6 +207,8 @@ export const ABOUT_SERVER: readonly Row[] = [
   row('config_save_failing', 'slotmesh_config_save_failing', '1 while nodes.conf cannot be saved'),
   row('durable_member_count', 'slotmesh_durable_members', 'Nodes of this shard that have every acknowledged write'),
   row('durable_waiting_replies', 'slotmesh_durable_waiting_replies', 'Replies that wait for the members'),
+  row('receipt_links', 'slotmesh_receipt_links', 'Links of proxies for which this node keeps receipts'),
+  row('receipt_bytes', 'slotmesh_receipt_bytes', 'Memory of the replies that proxies have not acknowledged'),
   row('durable_down', 'slotmesh_durable_down', '1 while this primary refuses commands to keep its durable writes'),
   row('durable_term', 'slotmesh_durable_term', 'Grows with each new leader of the shard'),
   row('durable_survives_crash', 'slotmesh_durable_survives_crash', '1 if this node stays a member over a crash'),

@@ -16,6 +16,8 @@ export class Inflow {
   readonly unapplied: UnappliedBytes = new UnappliedBytes();
   /** Set while the stream begins with a bridge that is not executed yet: see resumption.ts. */
   bridged: Destination | null = null;
+  /** The offset to which this copy has gone back for the present stream; null if it has not. */
+  rewoundTo: number | null = null;
   readonly #context: Context;
   readonly #table: ReplicaTable;
 
@@ -31,6 +33,7 @@ export class Inflow {
     if (resumption !== null) {
       const fork = position && intactFork(history, position);
       if (position === null || fork === null || resumption.offset < fork.offset) return false;
+      if (fork.offset < history.offset) this.rewoundTo = fork.offset;
       this.#moveTo(fork.offset, fork.db ?? history.db);
       // A former primary may have selected no database in its own history.
       history.db = fork.db ?? history.db;

@@ -484,6 +484,14 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#context.history.lastChange;
   }
 
+  /** The offset to which this copy has gone back since the last call; null if it has not. @internal */
+  takeRewind(): number | null {
+    const { inflow } = this.#link;
+    const offset = inflow.rewoundTo;
+    inflow.rewoundTo = null;
+    return offset;
+  }
+
   /** The length and the destination of the bridge with which the stream begins, until it is executed. @internal */
   get bridge(): { readonly bridgeBytes: number; readonly offset: number } | null {
     return this.#link.inflow.bridged;

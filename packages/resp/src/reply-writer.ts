@@ -134,6 +134,20 @@ export class ReplyWriter {
     return read(joined, 0, joined.length);
   }
 
+  /** Like {@link read}, for the last `count` bytes. @internal */
+  readLast<Result>(
+    count: number,
+    read: (bytes: Uint8Array, start: number, end: number) => Result,
+  ): Result {
+    if (count <= this.end - this.start) return read(this.bytes, this.end - count, this.end);
+    const parts = [this.bytes.subarray(this.start, this.end)];
+    for (let i = this.pieces.length - 1, length = parts[0].length; length < count; i--) {
+      parts.unshift(this.pieces[i].subarray(Math.max(0, this.pieces[i].length + length - count)));
+      length += parts[0].length;
+    }
+    return read(concatBytes(parts), 0, count);
+  }
+
   /** Allows the writer to reuse the memory of everything that was taken. Does nothing while bytes wait to be taken. */
   recycle(): void {
     if (this.length > 0) return;

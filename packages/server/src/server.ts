@@ -145,6 +145,7 @@ export class Server implements ServerParts {
       lua: () => this.processor.dataset.code,
       migrations: () => this.processor.moves.shardImports,
       importState: () => this.processor.dataset.importState,
+      receipts: () => this.processor.dataset.receipts,
       path: () => this.path('dbfilename'),
       isTorn: () => this.replication.isTorn,
       savedHistory: () => this.replication.savedHistory(),

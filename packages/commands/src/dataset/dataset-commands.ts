@@ -3,6 +3,7 @@
 import { BufferCell, type Collections } from '@slotmesh/collections';
 import { type Database, NO_EXPIRY, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { Rebuilder } from '../data/registry/rebuilder.ts';
 import { STRING_BYTES_MAX } from '../data/registry/slices.ts';
@@ -26,7 +27,7 @@ export interface DatasetCommandSink {
 
 export type DatasetCommandsOptions = Pick<
   DatasetWriterOptions,
-  'functions' | 'scripts' | 'slotImports' | 'importRecord' | 'memory'
+  'functions' | 'scripts' | 'slotImports' | 'importRecord' | 'receipts' | 'memory'
 >;
 
 const NO_DATABASE = -1;
@@ -70,6 +71,9 @@ export class DatasetCommands {
     const { functions = [], scripts = [], slotImports = [] } = options;
     const notes = slotImports.length > 0 ? [importNote(slotImports)] : [];
     if (options.importRecord) notes.push(importRecordNote(options.importRecord));
+    for (const message of options.receipts ?? []) {
+      notes.push(new CommandBuffer().begin('ECHO').bytes(message, 0, message.length));
+    }
     this.#commands = this.#head([...functions], [...scripts], notes);
     this.#walk = new DatasetWalk(
       types,

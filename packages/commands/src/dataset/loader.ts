@@ -16,9 +16,10 @@ import {
   type RdbLimits,
   RdbReader,
 } from '@slotmesh/rdb';
-import { latin1 } from '../bytes/bytes.ts';
+import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { IMPORT_RECORD_FIELD } from '../services/import-state.ts';
+import { RECEIPTS_FIELD, splitNotes } from '../services/receipts/notes.ts';
 import { type CodeLoad, collectCode } from './code-load.ts';
 import { CollectionLoader } from './collection-loader.ts';
 import { SCRIPT_AUX } from './data-format.ts';
@@ -48,6 +49,8 @@ export interface DatasetLoaderOptions {
   readonly takeSlotImports?: (imports: readonly NamedSlots[]) => void;
   /** Takes the record of an import that the file has. Only with `bySlot`. @internal */
   readonly takeImportRecord?: (text: string) => void;
+  /** Takes the notes about receipts that the file has. Only with `bySlot`. @internal */
+  readonly takeReceipts?: (messages: readonly Uint8Array[]) => void;
   /** What one value may cost; by default, whatever the keyspace can hold. */
   readonly limits?: Partial<RdbLimits>;
 }
@@ -59,6 +62,7 @@ const RULES: OptionRules<DatasetLoaderOptions> = {
   takeScripts: option.callback,
   takeSlotImports: option.callback,
   takeImportRecord: option.callback,
+  takeReceipts: option.callback,
   code: option.object,
   nowMs: option.matching('a number', (value) => !Number.isNaN(Number(value))),
   limits: (value, name) =>
@@ -252,6 +256,9 @@ export class DatasetLoader {
       requireLibraries(this.#code.commit());
       const record = this.aux.get(IMPORT_RECORD_FIELD) ?? '';
       if (this.#options.bySlot) this.#options.takeImportRecord?.(record);
+      const receipts = latin1Bytes(this.aux.get(RECEIPTS_FIELD) ?? '');
+      this.aux.delete(RECEIPTS_FIELD);
+      if (this.#options.bySlot) this.#options.takeReceipts?.(splitNotes(receipts));
     });
   }
 

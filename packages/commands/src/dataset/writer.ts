@@ -16,6 +16,7 @@ import {
   STRING_BYTES_MAX,
 } from '../data/registry/slices.ts';
 import { IMPORT_RECORD_FIELD, isUnfinished } from '../services/import-state.ts';
+import { joinNotes, RECEIPTS_FIELD } from '../services/receipts/notes.ts';
 import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
 import { BYTES_PER_ENTRY, countKeys, DatasetWalk, entrySize } from './dataset-walk.ts';
 import { saveFailure } from './errors.ts';
@@ -35,6 +36,8 @@ export interface DatasetWriterOptions {
   readonly slotImports?: readonly NamedSlots[];
   /** The record of an import; empty if there is none. @internal */
   readonly importRecord?: string;
+  /** The messages of the notes that make the table of receipts. @internal */
+  readonly receipts?: readonly Uint8Array[];
   /** Only the keys of these slots. @internal */
   readonly slots?: ReadonlySet<number>;
   /** `rdbchecksum`; true unless told otherwise. */
@@ -54,6 +57,7 @@ const RULES: OptionRules<DatasetWriterOptions> = {
   functions: option.object,
   scripts: option.object,
   slotImports: option.object,
+  receipts: option.object,
   slots: option.object,
   memory: option.object,
   importRecord: option.text,
@@ -129,6 +133,7 @@ export class DatasetWriter {
     for (const [name, value] of aux) this.#writer.aux(name, value);
     if (options.importRecord) this.#writer.aux(IMPORT_RECORD_FIELD, options.importRecord);
     if (isUnfinished(options.importRecord ?? '')) writeImportMark(this.#writer);
+    if (options.receipts?.length) this.#writer.aux(RECEIPTS_FIELD, joinNotes(options.receipts));
     for (const [name, value] of slotImports.map(importField))
       this.#writer.aux(name, latin1Bytes(value));
     this.#slices = this.#codeSlices([...scripts], [...functions]);

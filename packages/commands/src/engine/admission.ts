@@ -80,7 +80,7 @@ export class Admission {
     if ((session.isMonitor || session.isReplica) && (command.flags & KEYSPACE_FLAGS) !== 0) {
       return "ERR Replica can't interact with the keyspace";
     }
-    return null;
+    return session.receipts && server.receipts.refusal(session, session.receipts, command);
   }
 
   /** Why a command that has passed {@link refuse} may not join the client's transaction; null if it may. */

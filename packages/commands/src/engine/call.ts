@@ -163,7 +163,7 @@ export class Calls implements CommandCaller {
       keyspace.expiredKeys = depth === 0 ? availability.standingExpiry : this.#expiryAt(depth - 1);
     }
     if (server.undo.isOpen && depth === 0 && !availability.isBusy) server.undo.commit();
-    if (server.feed.isActive) this.#propagate(context, args);
+    if (server.feed.isActive) this.#propagate(context, args, before);
     return context;
   }
 
@@ -223,26 +223,42 @@ export class Calls implements CommandCaller {
   // ---- after the handler -----------------------------------------------------------------------------------------
 
   /** Feeds what a command has changed. If that fails, replicas and the file differ from the data from now on. */
-  #propagate(context: CommandContext, args: Arguments): void {
+  #propagate(context: CommandContext, args: Arguments, before: number): void {
     const { propagation, replication, filePositions, names } = this.#server;
     const { session, isInner } = context;
+    const hasReceipts = !isInner && session.receipts !== null && session.receipts.id !== '';
     try {
       if (context.dirty) {
         const command = names.withTrueName(context.isReplaced ? context.replacement : args);
-        propagation.add(session.database, command, !isInner, this.#sinks[context.command.id]);
+        const sinks = this.#sinks[context.command.id];
+        if (hasReceipts) propagation.addBeforeNote(session.database, command, sinks);
+        else propagation.add(session.database, command, !isInner, sinks);
       } else if (filePositions?.holdsReads === false && context.command.flags & CommandFlag.write) {
         // A repeated write changes nothing, and its reply acknowledges the first one.
         filePositions.awaitAll(session.caller ?? session);
       }
       if (isInner) return;
+      const hasReceipt = hasReceipts && this.#record(context, before);
       if (propagation.end()) filePositions?.noteWrite(session, context.command);
       else if (filePositions?.holdsReads) filePositions.noteRead(session, context.command, args);
       // WAIT of this client waits for this offset.
       session.replicationOffset = replication?.offset ?? 0;
-      this.#server.durableReplies?.noteCommand(session, context.command);
+      if (hasReceipt) this.#server.durableReplies?.awaitMembers(session);
+      else this.#server.durableReplies?.noteCommand(session, context.command);
     } catch (error) {
       throw new HalfChangedError(context.command.fullName, error);
     }
+  }
+
+  /** Returns whether the unit has got a receipt. One that the gate has withdrawn has neither an effect nor this reply. */
+  #record({ session, command }: CommandContext, before: number): boolean {
+    const state = session.receipts!;
+    const isUnit = (command.flags & (CommandFlag.script | CommandFlag.exec)) !== 0;
+    if (isUnit && this.gate.unit.withdrawal !== null) {
+      state.pausedParts = [];
+      return false;
+    }
+    return this.#server.receipts.recorder.record(session, state, command, before);
   }
 
   /** Shows monitors what has run, and notes for tracking what the client has read. */

@@ -10,6 +10,7 @@ import { type ImportState, importRecordNote } from '../services/import-state.ts'
 import { LocalExpiries } from '../services/local-expiries.ts';
 import { KeyEventClass } from '../services/notifications/key-events.ts';
 import { Sink } from '../services/propagation/change-feed.ts';
+import type { ReceiptTable } from '../services/receipts/receipt-table.ts';
 import type { Services } from '../services/services.ts';
 import type { ScriptHost } from './script-host.ts';
 
@@ -74,6 +75,11 @@ export class Dataset implements ElementExpiry {
     return this.#server.importState;
   }
 
+  /** Files hold them beside the keys too. */
+  get receipts(): ReceiptTable {
+    return this.#server.receipts.table;
+  }
+
   readSettings(): void {
     const { keyspace, settings } = this.#server;
     const keepsKeys = settings.memory.keepsKeys || this.#server.importState.isActive;
@@ -88,6 +94,7 @@ export class Dataset implements ElementExpiry {
     this.#server.stopScript('ERR the script was ended, because all data are replaced');
     this.importState.closeTransfers();
     this.importState.set('');
+    this.receipts.replace([]);
     for (const database of keyspace.databases) database.clear();
     keyEvents.flushed(-1);
     moves.shardImports.replace([]);
@@ -98,17 +105,24 @@ export class Dataset implements ElementExpiry {
   discard(): void {
     const { feed, propagation, moves, callDepth } = this.#server;
     const hadImport = this.importState.text !== '';
+    const endedLinks = this.receipts.endNotes();
     moves.shardImports.abandon();
     this.empty();
     if (!feed.isActive) return;
     propagation.add(0, new CommandBuffer().begin('FLUSHALL'), false, Sink.file);
     if (hadImport) propagation.add(0, importRecordNote(''), false, Sink.file);
+    for (const note of endedLinks) propagation.add(0, note, false, Sink.file);
     if (callDepth === 0) propagation.end();
   }
 
   /** This replica has loaded a snapshot of its primary. */
   snapshotLoaded(): void {
     this.#server.keyEvents.loaded();
+  }
+
+  /** This replica has gone back to `offset` of the stream, over bytes that have changed no key. */
+  streamRewound(offset: number): void {
+    this.receipts.rewind(offset);
   }
 
   // ---- expiry and eviction ---------------------------------------------------------------------------------------

@@ -43,7 +43,9 @@ export class KeyWaits implements KeyServer {
     // The client may be answered without its command: for example, if its stream was deleted.
     const { filePositions } = this.#server;
     if (filePositions?.holdsReads) filePositions.awaitAll(session);
-    return this.#calls.gate.woken(session, wait, key);
+    const verdict = this.#calls.gate.woken(session, wait, key);
+    if (verdict !== null || session.receipts === null) return verdict;
+    return this.#server.receipts.refusal(session, session.receipts, wait.command);
   }
 
   run(session: Session, { command, args }: WaitForKeys): void {

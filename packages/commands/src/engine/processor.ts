@@ -244,6 +244,8 @@ export class Processor {
 
   #answer(session: Session, args: Arguments, named: Command | null, keySlot: number): void {
     const server = this.#server;
+    if (session.receipts !== null) session.receipts.number++;
+    if (named === null && this.#isAboutReceipts(session, args)) return;
     const isScript = named !== null && (named.flags & CommandFlag.script) !== 0;
     const command = isScript ? server.scripts.declared(named, args) : named;
     const { pause, tracking } = server;
@@ -276,6 +278,13 @@ export class Processor {
     if (tracking.isActive) tracking.commandDone(session);
     // The reply of a command that waits is still to come.
     if (session.replyMode !== 'on' && !session.isWaiting) applyReplyMode(session, before);
+  }
+
+  /** Executes a proxy's command about receipts. It passes no gate, and no statistics or monitor see it. */
+  #isAboutReceipts(session: Session, args: Arguments): boolean {
+    const { access, receipts, ports } = this.#server;
+    const isLoggedIn = session.authenticated || !access.requiresLogin;
+    return isLoggedIn && ports.cluster !== null && receipts.execute(session, args);
   }
 
   /** Nothing is kept if EXEC cannot run: a command was refused, or a watched key has changed. */
@@ -434,6 +443,7 @@ export class Processor {
       if (server.waiting.hasChangedKeys && !this.availability.isLoading) this.#keyWaits.serve();
       if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
       this.moves.slotImports.endImpossible();
+      server.receipts.tick();
       const { localExpiries, activeExpire } = this.dataset;
       if (localExpiries.size > 0 && activeExpire && !this.availability.isLoading)
         localExpiries.sweep();

@@ -102,6 +102,7 @@ export class ServerState extends Services {
     this.waiting.forget(session);
     this.moves.slotImports.forget(session);
     this.tracking.forget(session);
+    this.receipts.forget(session);
     this.forgetState(session);
   }
 

@@ -38,6 +38,10 @@ export interface DurablePort {
   readonly keepsKeys?: boolean;
   /** It has just become the primary, and its replies wait for `min-replicas-to-write` members, so writes need no refusal. @internal */
   readonly expectsReplicas?: boolean;
+  /** Names the shard's record from one command of an operator to the next. Null unless the mode is on. @internal */
+  readonly era?: string | null;
+  /** A text that changes with the shard's members. @internal */
+  readonly members?: string;
   /** Why replies wait, as a sentence without a full stop. */
   readonly stallReason: string;
   /** Returns why the order is refused, without an error code; null if it is taken. */

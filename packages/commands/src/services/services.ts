@@ -30,6 +30,7 @@ import type { DurableReplies } from './propagation/durable-replies.ts';
 import { FilePositions } from './propagation/file-positions.ts';
 import { Propagation } from './propagation/propagation.ts';
 import { UndoLog } from './propagation/undo-log.ts';
+import { Receipts } from './receipts/receipts.ts';
 import { Settings } from './settings.ts';
 import { MemoryMeter } from './statistics/memory-meter.ts';
 import { OutsideCounters } from './statistics/outside-counts.ts';
@@ -60,6 +61,7 @@ export abstract class Services {
   readonly feed: ChangeFeed;
   readonly propagation: Propagation;
   readonly undo: UndoLog;
+  readonly receipts: Receipts = new Receipts(this);
 
   readonly clients: ClientRegistry = new ClientRegistry();
   readonly waiting: WaitingClients;
@@ -117,6 +119,9 @@ export abstract class Services {
 
   /** The configuration has changed, or an import has begun or ended. */
   abstract readSettings(): void;
+
+  /** Closes a client's connection. */
+  abstract drop(session: Session): void;
 
   // ---- published messages ----------------------------------------------------------------------------------------
 

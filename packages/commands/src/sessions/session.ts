@@ -7,6 +7,7 @@ import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/int
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
 import { type NameKind, noNames, type OwnNames } from '../names/own-names.ts';
+import type { ReceiptState } from './receipt-state.ts';
 import type { TrackingState } from './tracking-state.ts';
 import type { Transaction, Watch } from './transaction.ts';
 
@@ -202,6 +203,9 @@ export class Session {
   watchBroken = false;
   /** CLIENT TRACKING is on. Changed by the registry of tracking clients only. */
   tracking: TrackingState | null = null;
+
+  /** Set if a proxy has asked for receipts on this connection. @internal */
+  receipts: ReceiptState | null = null;
 
   readonly isPrimaryLink: boolean;
   /** The connection of a replica of this node: PSYNC or SYNC was sent. */

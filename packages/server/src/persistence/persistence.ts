@@ -57,6 +57,7 @@ export interface PersistenceParts {
   /** Files name the migrations whose keys they have. */
   readonly migrations: () => Pick<CommandProcessor['moves']['shardImports'], 'list' | 'replace'>;
   readonly importState: () => CommandProcessor['dataset']['importState'];
+  readonly receipts: () => CommandProcessor['dataset']['receipts'];
   /** The data file, absolute; '' = none. */
   readonly path: () => string;
   /** The replication history that a snapshot taken now belongs to. */
@@ -165,6 +166,7 @@ export class Persistence implements PersistencePort {
       code: lua().loadCode(),
       takeSlotImports: (imports) => this.#parts.migrations().replace(imports),
       takeImportRecord: (text) => this.#parts.importState().set(text),
+      takeReceipts: (messages) => this.#parts.receipts().replace(messages),
     });
     return this.#loader;
   }
@@ -326,6 +328,7 @@ export class Persistence implements PersistencePort {
       scripts: lua().scriptCodes,
       slotImports: migrations().list(),
       importRecord: this.#parts.importState().text,
+      receipts: this.#parts.receipts().snapshot(),
       memory: keyspace.snapshotMemory,
     });
     return this.#bound.watch(REWRITE, commands);
@@ -342,6 +345,7 @@ export class Persistence implements PersistencePort {
       scripts: content.data ? lua().scriptCodes : [],
       slotImports: this.#parts.migrations().list(),
       importRecord: this.#parts.importState().text,
+      receipts: content.data ? this.#parts.receipts().snapshot() : [],
       format: content.format,
       compression: config.isOn('rdbcompression'),
       checksum,

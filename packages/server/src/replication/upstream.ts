@@ -183,6 +183,8 @@ export class Upstream implements PrimaryLinkListener {
     this.#endStream();
     const { host, clocks, guard, nextClientId, watcher } = this.#parts;
     watcher?.streamBegun();
+    const rewoundTo = this.#owner.machine().takeRewind();
+    if (rewoundTo !== null) this.#owner.processor().dataset.streamRewound(rewoundTo);
     const { primaryAddress } = this.#owner.machine();
     this.#stream = new StreamSession({
       processor: this.#owner.processor(),

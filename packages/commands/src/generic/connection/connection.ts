@@ -2,7 +2,7 @@
 
 import { DEFAULT_USER } from '@slotmesh/acl';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isUpstashName } from '@slotmesh/resp/internal';
+import { isReceiptNote, isUpstashName } from '@slotmesh/resp/internal';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.ts';
 import { SYNTAX_ERROR, WRONG_PASS } from '../../data/errors.ts';
@@ -31,9 +31,11 @@ export function pingCommand(context: CommandContext, args: Arguments, reply: Rep
 
 export function echoCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const { session, server } = context;
-  // The record of an import comes from the primary, and goes on to the append-only file.
+  // Receipts and the record of an import come from the primary, and go on to the append-only file.
   if (session.isPrimaryLink && server.ports.cluster !== null) {
-    context.dirty = server.importState.readNote(args);
+    context.dirty = isReceiptNote(args)
+      ? server.receipts.table.apply(args.buffer, args.starts[1], args.ends[1])
+      : server.importState.readNote(args);
   }
   reply.bulk(args.buffer, args.starts[1], args.ends[1]);
 }

@@ -26,7 +26,7 @@ export function slotmeshSection({ server }: InfoSource): InfoFields {
 }
 
 function clusterFields(
-  { ports, moves, importState }: ServerState,
+  { ports, moves, importState, receipts }: ServerState,
   cluster: ClusterPort,
 ): InfoFields {
   const { topology, saveError = null, holdsLease = null } = cluster;
@@ -54,7 +54,7 @@ function clusterFields(
     fields.push(['duplicate_stands_aside', Number(standsAside)]);
   }
   const durable = cluster.durable?.fields() ?? [];
-  if (durable.length > 1) fields.push(...durable);
+  if (durable.length > 1) fields.push(...durable, ...receipts.fields());
   fields.push(...(cluster.automation?.fields() ?? []));
   for (const [kind, count] of cluster.events?.counts ?? []) {
     fields.push([`eventstat_${kind}`, [['count', count]]]);

@@ -97,6 +97,8 @@ export class WaitingClients {
   holdBack(session: Session, args: Arguments, wait: Wait): void {
     // The command may be one that was kept before: others that the client sent later are behind it.
     session.kept.unshift(new KeptArguments(args));
+    // The command gets its number again.
+    if (session.receipts !== null) session.receipts.number--;
     this.#begin(session, wait);
   }
 

@@ -83,6 +83,14 @@ export class ChangeFeed {
     if ((chosen & Sink.migration) !== 0) this.#migration.add(database, command, isLast);
   }
 
+  /** The unit will have several commands for these sinks, so its first one need not be held. */
+  frameUnit(sinks: number): void {
+    const chosen = sinks & this.#activeSinks;
+    this.#isFraming = true;
+    if ((chosen & Sink.replicas) !== 0) this.#replicas.begin();
+    if ((chosen & Sink.file) !== 0) this.#file.begin();
+  }
+
   /** Feeds all that the unit has so far, and leaves the unit open. */
   flushUnit(): void {
     this.#replicas.open();
@@ -148,6 +156,14 @@ class UnitFrame {
       this.#heldDatabase = database;
     }
     this.#hasCommands = true;
+  }
+
+  /** Feeds MULTI, unless the unit has commands already. */
+  begin(): void {
+    if (this.#hasCommands) return;
+    this.#hasCommands = true;
+    this.#isOpen = true;
+    this.#send(ANY_DATABASE, MULTI);
   }
 
   /** Feeds MULTI and the held command, if there is one. */

@@ -40,6 +40,10 @@ export class DurableReplies {
     return this.#port.readablePosition ?? -1;
   }
 
+  get stallReason(): string {
+    return this.#port.stallReason;
+  }
+
   get keepsKeys(): boolean {
     return this.#port.keepsKeys === true;
   }
@@ -52,6 +56,12 @@ export class DurableReplies {
   noteCommand(session: Session, command: Command): void {
     if (!this.showsData(command)) return;
     session.awaitedOffset = session.replicationOffset + 1;
+    this.#replication.requestAcks();
+  }
+
+  /** The session's reply waits like that of a command on data. */
+  awaitMembers(session: Session): void {
+    session.awaitedOffset = this.#replication.offset + 1;
     this.#replication.requestAcks();
   }
 

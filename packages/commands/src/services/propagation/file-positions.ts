@@ -12,6 +12,7 @@ import {
   findKeys,
 } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { isReceiptNote } from '@slotmesh/resp/internal';
 import type { AppendOnlyPort } from '../../ports/append-only-port.ts';
 import type { ReplicationFeed } from '../../ports/replication-port.ts';
 import type { Session } from '../../sessions/session.ts';
@@ -95,7 +96,7 @@ export class FilePositions implements ReplicationFeed {
   #noteChange(args: Arguments): void {
     if (args === MULTI) this.#openBuckets = [];
     else if (args === EXEC) this.#closeTransaction();
-    else {
+    else if (!isReceiptNote(args)) {
       const command = this.#table.resolve(args);
       const found = this.#found;
       if (command === null || !findKeys(command, args, found) || found.count === 0) {

@@ -29,6 +29,8 @@ export class Propagation {
   sinks: number = Sink.all;
   /** A script is paused. Its unit continues when the script does. */
   isHeld = false;
+  /** The sinks that the commands of the unit were meant for so far, whether they are active or not. */
+  unitSinks = 0;
 
   constructor(feed: ChangeFeed, undo: UndoLog) {
     this.#undo = undo;
@@ -37,7 +39,19 @@ export class Propagation {
 
   /** A command has changed something. `isLast`: {@link end} follows at once. */
   add(database: number, command: Arguments, isLast: boolean, sinks: number = Sink.all): void {
+    this.unitSinks |= sinks;
     this.#addToUnit(sinks & this.sinks, database, command, isLast);
+  }
+
+  /** Like {@link add}, for the last command before {@link addNote}. */
+  addBeforeNote(database: number, command: Arguments, sinks: number): void {
+    if (!this.#undo.isOpen) this.#feed.frameUnit(sinks & this.sinks);
+    this.add(database, command, false, sinks);
+  }
+
+  /** Adds a command that describes the unit, also if a script has chosen fewer sinks. {@link end} follows at once. */
+  addNote(sinks: number, command: Arguments): void {
+    this.#addToUnit(sinks, ANY_DATABASE, command, true);
   }
 
   /** A key is deleted without a command that names it. `isAlone`: outside of every unit. */
@@ -55,7 +69,10 @@ export class Propagation {
   /** Something has changed without a command of a client, and `command` repeats it. `isAlone`: outside of every unit. */
   without(database: number, command: Arguments, isAlone: boolean): void {
     if (isAlone && !this.isHeld && !this.#undo.isOpen) this.#feed.send(Sink.all, database, command);
-    else this.#addToUnit(Sink.all, database, command, false);
+    else {
+      this.unitSinks = Sink.all;
+      this.#addToUnit(Sink.all, database, command, false);
+    }
   }
 
   /**
@@ -83,6 +100,7 @@ export class Propagation {
       this.#feed.flushUnit();
       return false;
     }
+    this.unitSinks = 0;
     const isInFile = this.#feed.endUnit();
     if (this.#following.length === 0) return isInFile;
     for (const { sinks, command } of this.#following.splice(0)) {

@@ -430,6 +430,15 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     );
   }
 
+  get era(): string | null {
+    const { record } = this.machine;
+    return record?.phase === 'on' ? record.shard : null;
+  }
+
+  get members(): string {
+    return this.machine.record?.members.map(({ dataId }) => dataId).join() ?? '';
+  }
+
   get keepsKeys(): boolean {
     return this.isDown || this.#parts.cluster.core.withholdsData;
   }

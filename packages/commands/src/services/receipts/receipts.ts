@@ -1,0 +1,252 @@
+// The links of proxies at this node: opening one, answering for a broken one, and ending those that nobody asks for.
+// docs/internals/receipts.md has the protocol.
+//
+// A link may write only while this node is the primary that has opened it. Otherwise a command that was delayed in the network could run
+// here after a successor has told the proxy that it has not run.
+
+import { type Command, CommandFlag } from '@slotmesh/command-table';
+import type { InfoField } from '@slotmesh/metrics';
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import { isWord, RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
+import { integerOf, latin1Of } from '../../bytes/bytes.ts';
+import type { Ports } from '../../ports/ports.ts';
+import { ReceiptState } from '../../sessions/receipt-state.ts';
+import type { Session } from '../../sessions/session.ts';
+import type { Availability } from '../availability.ts';
+import type { Pause } from '../blocking/pause.ts';
+import type { WaitingClients } from '../blocking/waiting-clients.ts';
+import { UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
+import { ANY_DATABASE, type ChangeFeed, Sink } from '../propagation/change-feed.ts';
+import type { DurableReplies } from '../propagation/durable-replies.ts';
+import type { FilePositions } from '../propagation/file-positions.ts';
+import { ID_BYTES, NoteKind, NoteWriter } from './notes.ts';
+import { ReceiptTable } from './receipt-table.ts';
+import { type RecorderParts, ReplyRecorder } from './reply-recorder.ts';
+
+const KEEP_SECONDS_MAX = 24 * 60 * 60;
+const SWEEP_INTERVAL_US = 1_000_000;
+const NOT_SERVING = '';
+
+interface ReceiptsParts extends RecorderParts {
+  readonly ports: Ports;
+  readonly availability: Availability;
+  readonly durableReplies: DurableReplies | null;
+  readonly filePositions: FilePositions | null;
+  readonly feed: ChangeFeed;
+  readonly pause: Pause;
+  readonly waiting: WaitingClients;
+  /** Closes a client's connection. */
+  drop(session: Session): void;
+}
+
+export class Receipts {
+  readonly table: ReceiptTable = new ReceiptTable();
+  readonly recorder: ReplyRecorder;
+  readonly #parts: ReceiptsParts;
+  readonly #note = new NoteWriter();
+  /** The connections of links, by id. */
+  readonly #sessions = new Map<string, Session>();
+  #sweptUs = Number.NEGATIVE_INFINITY;
+  /** As they were at the last sweep. */
+  #tenure: object | null = null;
+  #members: unknown = null;
+
+  constructor(parts: ReceiptsParts) {
+    this.#parts = parts;
+    this.recorder = new ReplyRecorder(parts, this.table);
+  }
+
+  /** The name of the shard's record. Null without durable writes. */
+  get #era(): string | null {
+    return this.#parts.ports.cluster?.durable?.era ?? null;
+  }
+
+  /** Whether a note can be written now, and a reply can wait for the members. */
+  get #isServing(): boolean {
+    const { availability, durableReplies } = this.#parts;
+    if (durableReplies === null || durableReplies.keepsKeys || availability.isBusy) return false;
+    return !availability.isLoading && !availability.isComparing && !availability.isFounding;
+  }
+
+  /** The error for a command that may write, on a link that has to be opened again; otherwise null. */
+  refusal(session: Session, state: ReceiptState, { flags }: Command): string | null {
+    const { transaction } = session;
+    const isExec = (flags & CommandFlag.exec) !== 0;
+    const runFlags = transaction === null ? flags : isExec ? transaction.flags : 0;
+    if (!mayHaveEffects(runFlags)) return null;
+    const { durableReplies } = this.#parts;
+    const isCurrent =
+      state.era === null || (state.tenure === durableReplies && !durableReplies?.isDown);
+    return isCurrent && state.era === this.#era ? null : RECEIPTS_CLOSED;
+  }
+
+  /** Executes a command that is in no table. False unless it is one about receipts. */
+  execute(session: Session, args: Arguments): boolean {
+    if (args.count < 2 || !isWord(args, 0, RECEIPTS_COMMAND)) return false;
+    const state = session.receipts;
+    const isAcknowledgement = args.count >= 3 && isWord(args, 1, 'ACK');
+    if (isAcknowledgement && state !== null) this.#acknowledge(state, args);
+    else if (args.count === 2 && isWord(args, 1, 'END') && state !== null)
+      this.#end(session, state);
+    else if (args.count !== 3 || session.transaction !== null) return false;
+    else if (isWord(args, 1, 'OPEN')) this.#open(session, args);
+    else if (isWord(args, 1, 'CLOSE')) this.#close(session, latin1Of(args, 2));
+    else return false;
+    return true;
+  }
+
+  /** ACK has no number and no reply. */
+  #acknowledge(state: ReceiptState, args: Arguments): void {
+    state.number--;
+    this.recorder.acknowledge(state, countAt(args, 2));
+    for (let i = 3; i < args.count; i++) this.recorder.want(state, countAt(args, i));
+  }
+
+  #open(session: Session, args: Arguments): void {
+    const { ports, pause, waiting, durableReplies, availability } = this.#parts;
+    const era = this.#era;
+    const isOpened = era !== null && this.#isServing && availability.fileFailure === null;
+    // A manual failover waits until the stream stands still.
+    if (isOpened && pause.mode !== null) {
+      waiting.holdBack(session, args, UNTIL_PAUSE_ENDS);
+      return;
+    }
+    this.forget(session);
+    if (!isOpened) {
+      session.receipts = new ReceiptState('', era === null ? null : NOT_SERVING, null);
+      if (era === null) session.reply.integer(0);
+      else session.reply.error(RECEIPTS_CLOSED);
+      return;
+    }
+    const id = latin1(ports.auth.randomBytes(ID_BYTES));
+    const keepSeconds = Math.min(countAt(args, 2), KEEP_SECONDS_MAX);
+    session.receipts = new ReceiptState(id, era, durableReplies);
+    this.#sessions.set(id, session);
+    this.#send(this.#note.begin(NoteKind.open, id).number(0).number(keepSeconds));
+    this.#awaitMembers(session);
+    session.reply.simple(`${era}/${hexOf(id)}`);
+  }
+
+  /** The reply waits for the members, which proves that this node leads and that its successors have what it has. */
+  #close(session: Session, ticket: string): void {
+    const { reply } = session;
+    const { isReplica, isLoading } = this.#parts.availability;
+    const era = this.#era;
+    if (isReplica || isLoading || (era !== null && !this.#isServing)) {
+      reply.error(
+        `CLUSTERDOWN ${this.#parts.durableReplies?.stallReason ?? 'This node does not lead'}`,
+      );
+      return;
+    }
+    if (era !== null) this.#awaitMembers(session);
+    const id = ticket.startsWith(`${era}/`) ? idOf(ticket.slice(`${era}/`.length)) : '';
+    const former = this.#sessions.get(id);
+    const link = this.table.links.get(id);
+    if (link === undefined || former === session) {
+      reply.integer(0);
+      return;
+    }
+    if (former !== undefined) this.#parts.drop(former);
+    const replies = this.table.repliesOf(link);
+    reply.array(1 + 2 * replies.size);
+    reply.integer(link.doubtUpTo);
+    for (const [number, bytes] of replies) {
+      reply.integer(number);
+      reply.bulk(bytes, 0, bytes.length);
+    }
+  }
+
+  /** END has no reply: the proxy has every reply, and closes the connection. */
+  #end(session: Session, { id }: ReceiptState): void {
+    if (id !== '' && this.#mayNote) this.#send(this.#note.begin(NoteKind.end, id));
+    this.#parts.drop(session);
+  }
+
+  get #mayNote(): boolean {
+    const { pause, availability } = this.#parts;
+    return this.#isServing && pause.mode === null && availability.fileFailure === null;
+  }
+
+  #send(note: NoteWriter): void {
+    this.table.apply(note.buffer, note.starts[1], note.ends[1]);
+    this.#parts.feed.send(Sink.file | Sink.replicas, ANY_DATABASE, note);
+  }
+
+  #awaitMembers(session: Session): void {
+    this.#parts.filePositions?.awaitAll(session);
+    this.#parts.durableReplies?.awaitMembers(session);
+  }
+
+  /** The session has no link any more. The link's receipts stay for its proxy. */
+  forget(session: Session): void {
+    const state = session.receipts;
+    if (state === null) return;
+    this.recorder.acknowledge(state, state.number);
+    this.#sessions.delete(state.id);
+    // A script that is paused goes on, and its unit still needs a receipt.
+    if (!session.closed) session.receipts = null;
+  }
+
+  /** To be called from a timer. Ends the links that have been without a connection for too long. */
+  tick(): void {
+    if (this.table.links.size === 0) return;
+    const { ports, durableReplies, availability } = this.#parts;
+    const nowUs = ports.clock.monotonicUs();
+    if (nowUs - this.#sweptUs < SWEEP_INTERVAL_US) return;
+    this.#sweptUs = nowUs;
+    if (this.#era === null && !availability.isLoading && !availability.isReplica) {
+      this.table.replace([]);
+    }
+    // The proxy cannot ask while the shard does not serve, so that time does not count.
+    const tenure = this.#mayNote ? durableReplies : null;
+    const hasServed = tenure === this.#tenure;
+    this.#tenure = tenure;
+    if (tenure === null) return;
+    const members = ports.cluster?.durable?.members;
+    const mayHaveNewMember = hasServed && members !== this.#members;
+    this.#members = members;
+    for (const [id, link] of this.table.links) {
+      const state = this.#sessions.get(id)?.receipts ?? null;
+      link.detachedUs = state !== null ? null : hasServed ? (link.detachedUs ?? nowUs) : nowUs;
+      if (nowUs - (link.detachedUs ?? nowUs) > link.keepSeconds * 1_000_000) {
+        this.#send(this.#note.begin(NoteKind.end, id));
+      } else if (state !== null && mayHaveNewMember) this.#announce(state, link.keepSeconds);
+    }
+  }
+
+  /** A member that has just been upgraded has skipped the link's notes. */
+  #announce({ id, number }: ReceiptState, keepSeconds: number): void {
+    const isBlocked = this.#sessions.get(id)?.waitsFor?.kind === 'keys';
+    const lastRun = isBlocked ? number - 1 : number;
+    this.#send(this.#note.begin(NoteKind.open, id).number(lastRun).number(keepSeconds));
+  }
+
+  fields(): InfoField[] {
+    return [
+      ['receipt_links', this.table.links.size],
+      ['receipt_bytes', this.table.usedBytes + this.recorder.usedBytes],
+    ];
+  }
+}
+
+/** Of the commands that only may replicate, SCRIPT LOAD and PFCOUNT can run any number of times. */
+function mayHaveEffects(flags: number): boolean {
+  if ((flags & CommandFlag.write) !== 0) return true;
+  const isScriptOrMessage = (flags & (CommandFlag.script | CommandFlag.pubsub)) !== 0;
+  return isScriptOrMessage && (flags & CommandFlag.mayReplicate) !== 0;
+}
+
+/** 0 unless the argument is a safe integer that is not negative. */
+function countAt(args: Arguments, i: number): number {
+  const value = integerOf(args, i);
+  return typeof value === 'number' && value >= 0 ? value : 0;
+}
+
+function hexOf(id: string): string {
+  return Array.from(id, (one) => one.charCodeAt(0).toString(16).padStart(2, '0')).join('');
+}
+
+function idOf(hex: string): string {
+  const pairs = hex.length === 2 * ID_BYTES ? (hex.match(/../g) ?? []) : [];
+  return String.fromCharCode(...pairs.map((pair) => Number.parseInt(pair, 16)));
+}

@@ -1,0 +1,176 @@
+// Hot path: per command on a link with receipts. Turns the reply of a unit that has changed something into a receipt inside that unit.
+//
+// A command that has changed nothing can run again, unless a later write of its client has run. So its reply only waits on the session,
+// and joins the link's next note if it is wanted: the reply to a write always is, and that to a read if the proxy asks for it.
+
+import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { concatBytes } from '@slotmesh/resp/internal';
+import { ENTRY_BYTES } from '../../bytes/numbered-bytes.ts';
+import type { ReceiptState } from '../../sessions/receipt-state.ts';
+import type { Session } from '../../sessions/session.ts';
+import { Sink } from '../propagation/change-feed.ts';
+import type { Propagation } from '../propagation/propagation.ts';
+import { NoteKind, NoteWriter } from './notes.ts';
+import type { ReceiptTable } from './receipt-table.ts';
+
+/** A longer reply gets no receipt. The same limit applies to the replies that wait on one session. */
+const REPLY_BYTES_MAX = 1024 * 1024;
+/** For the replies that wait on all sessions. */
+const WAITING_BYTES_MAX = 16 * 1024 * 1024;
+/** A short reply may exceed both limits by this factor, so that large reads do not crowd it out. */
+const SHORT_FACTOR = 2;
+const SHORT_BYTES = 1024;
+const MAY_WRITE = CommandFlag.write | CommandFlag.mayReplicate | CommandFlag.exec;
+
+export interface RecorderParts {
+  readonly propagation: Propagation;
+  readonly replication: { readonly offset: number } | null;
+}
+
+export class ReplyRecorder {
+  /** Of the replies that wait on sessions. */
+  usedBytes = 0;
+  readonly #parts: RecorderParts;
+  readonly #table: ReceiptTable;
+  readonly #note = new NoteWriter();
+  /** The link whose reply is being read. */
+  #state: ReceiptState | null = null;
+
+  constructor(parts: RecorderParts, table: ReceiptTable) {
+    this.#parts = parts;
+    this.#table = table;
+  }
+
+  /**
+   * To be called before the end of a client's unit, whose reply begins after `before` bytes. Returns whether the unit has got a receipt.
+   */
+  record(session: Session, state: ReceiptState, { flags }: Command, before: number): boolean {
+    const { propagation } = this.#parts;
+    const { reply } = session;
+    const size = reply.length - before;
+    if (session.waitsFor?.kind === 'script') this.#setAside(session, state, size);
+    if (propagation.isHeld || session.waitsFor !== null) return false;
+    this.#state = state;
+    const mayWrite = (flags & MAY_WRITE) !== 0;
+    const sinks = mayWrite ? propagation.unitSinks : 0;
+    const isWrite = (sinks & Sink.file) !== 0;
+    if (!isWrite) {
+      const isKept =
+        this.#hasRoom(state, size) && this.#readReply(session, state, size, this.#keep);
+      if (isKept && mayWrite) state.wanted.push(state.number);
+      else if (sinks !== 0) state.lostUpTo = state.number;
+    }
+    if (isWrite) this.#noteWrite(session, state, size);
+    else if (sinks !== 0) this.#noteMessage(state);
+    if (state.pausedParts?.length !== 0) state.pausedParts = [];
+    return sinks !== 0;
+  }
+
+  #setAside({ reply }: Session, state: ReceiptState, size: number): void {
+    const parts = state.pausedParts;
+    if (parts === null || size === 0) return;
+    if (sizeOf(parts) + size > REPLY_BYTES_MAX) state.pausedParts = null;
+    else reply.readLast(size, (bytes, start, end) => parts.push(bytes.slice(start, end)));
+  }
+
+  #hasRoom({ replies }: ReceiptState, size: number): boolean {
+    const factor = size <= SHORT_BYTES ? SHORT_FACTOR : 1;
+    const needed = size + ENTRY_BYTES;
+    return (
+      replies.usedBytes + needed <= factor * REPLY_BYTES_MAX &&
+      this.usedBytes + needed <= factor * WAITING_BYTES_MAX
+    );
+  }
+
+  /** Passes the whole reply to `take`. False if the reply is too long, or a part of it was dropped. */
+  #readReply(session: Session, state: ReceiptState, size: number, take: TakeBytes): boolean {
+    if (!isComplete(session, state, size)) return false;
+    const parts = state.pausedParts ?? [];
+    if (parts.length === 0) session.reply.readLast(size, take);
+    else {
+      const last = session.reply.readLast(size, (bytes, start, end) => bytes.slice(start, end));
+      const whole = concatBytes([...parts, last]);
+      take(whole, 0, whole.length);
+    }
+    return true;
+  }
+
+  readonly #keep: TakeBytes = (bytes, start, end) => {
+    this.#state?.replies.push(this.#state.number, bytes, start, end);
+    this.usedBytes += end - start + ENTRY_BYTES;
+  };
+
+  readonly #addOwn: TakeBytes = (bytes, start, end) => this.#note.reply(0, bytes, start, end);
+
+  #noteWrite(session: Session, state: ReceiptState, size: number): void {
+    if (!isComplete(session, state, size)) state.lostUpTo = state.number;
+    // A copy that restarts has lost the notes of messages, so their replies are repeated here.
+    this.#beginNote(NoteKind.write, state, 0, 0);
+    this.#readReply(session, state, size, this.#addOwn);
+    if (state.wanted.length > 0) state.wanted = [];
+    state.sentCount = 0;
+    this.#send(Sink.file | Sink.replicas);
+  }
+
+  #noteMessage(state: ReceiptState): void {
+    const offset = this.#parts.replication?.offset ?? 0;
+    this.#beginNote(NoteKind.message, state, offset, state.sentCount);
+    state.sentCount = state.wanted.length;
+    this.#send(Sink.replicas);
+  }
+
+  /** Writes the head of a note, and the wanted replies from index `from` on. */
+  #beginNote(kind: number, state: ReceiptState, offset: number, from: number): void {
+    const { id, number, acknowledged, lostUpTo, replies, wanted } = state;
+    const note = this.#note.begin(kind, id).number(number);
+    note
+      .number(number - acknowledged)
+      .number(lostUpTo)
+      .number(offset);
+    for (let k = from; k < wanted.length; k++) {
+      const i = replies.indexOf(wanted[k]);
+      if (i >= 0)
+        note.reply(number - wanted[k], replies.bytes, replies.startAt(i), replies.endAt(i));
+    }
+  }
+
+  #send(sinks: number): void {
+    const note = this.#note;
+    this.#table.apply(note.buffer, note.starts[1], note.ends[1]);
+    this.#parts.propagation.addNote(sinks, note);
+  }
+
+  /** The proxy has the replies up to this number. */
+  acknowledge(state: ReceiptState, number: number): void {
+    const { replies, wanted } = state;
+    state.acknowledged = Math.min(number, state.number);
+    this.usedBytes -= replies.usedBytes;
+    replies.dropUpTo(state.acknowledged);
+    this.usedBytes += replies.usedBytes;
+    if (wanted.length === 0) return;
+    const isOpen = (one: number): boolean => one > state.acknowledged;
+    state.sentCount = wanted.slice(0, state.sentCount).filter(isOpen).length;
+    state.wanted = wanted.filter(isOpen);
+  }
+
+  /** A write follows this read in the order of one client. */
+  want(state: ReceiptState, number: number): void {
+    // The second test bounds the list against a peer that repeats a number.
+    const { replies, wanted } = state;
+    if (replies.indexOf(number) >= 0 && wanted.length < 2 * replies.length) wanted.push(number);
+  }
+}
+
+type TakeBytes = (bytes: Uint8Array, start: number, end: number) => void;
+
+function isComplete({ reply }: Session, { pausedParts }: ReceiptState, size: number): boolean {
+  return (
+    pausedParts !== null && !reply.isOverLimit && sizeOf(pausedParts) + size <= REPLY_BYTES_MAX
+  );
+}
+
+function sizeOf(parts: readonly Uint8Array[]): number {
+  let size = 0;
+  for (const { length } of parts) size += length;
+  return size;
+}

@@ -1,0 +1,32 @@
+// What a node keeps for one connection of a proxy that has asked for receipts. services/receipts/receipts.ts changes it.
+
+import { NumberedBytes } from '../bytes/numbered-bytes.ts';
+
+export class ReceiptState {
+  /** The link's id, a character per byte. Empty if the link has no receipts. */
+  readonly id: string;
+  /** The shard's record when the link was opened. Null: the shard had no durable writes. Empty: the node could not serve. */
+  readonly era: string | null;
+  /** Stands for the time in which this node has been the primary without a break. */
+  readonly tenure: object | null;
+  /** The number of the present command. The first command after OPEN has the number 1. */
+  number = 0;
+  /** The proxy has the replies up to this number. */
+  acknowledged = 0;
+  /** The last command that has changed something, and whose reply was too large for a receipt. */
+  lostUpTo = 0;
+  /** The unacknowledged replies that have no receipt in the append-only file. */
+  readonly replies: NumberedBytes = new NumberedBytes();
+  /** The numbers of those replies that need a receipt before a later write gets one. */
+  wanted: number[] = [];
+  /** How many of those the replicas have got with a published message. */
+  sentCount = 0;
+  /** What a transaction has answered before its script was paused. Null if that is too much. */
+  pausedParts: Uint8Array[] | null = [];
+
+  constructor(id: string, era: string | null, tenure: object | null) {
+    this.id = id;
+    this.era = era;
+    this.tenure = tenure;
+  }
+}
