@@ -14,6 +14,7 @@ import {
   type Route,
   refusalOf,
 } from '@slotmesh/router';
+import { LOST } from '@slotmesh/router/internal';
 import { streamOptionsOf, timeoutOf } from '../commands/blocking.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
@@ -81,8 +82,7 @@ export class BlockedCommands {
     this.#splitPop = this.#mayBlock ? new SplitPop(this.#client, args) : null;
     const reply = this.#splitPop === null ? NO_REPLY : yield* this.#splitPop.run();
     this.#splitPop = null;
-    if (reply === NO_REPLY) this.#client.leave();
-    return reply;
+    return this.#answerOrLeave(reply);
   }
 
   /** Executes a command on the node of its keys. */
@@ -124,8 +124,14 @@ export class BlockedCommands {
       this.#callers.delete(caller);
       caller.release(true);
     }
-    if (reply === NO_REPLY) client.leave();
-    return reply;
+    return this.#answerOrLeave(reply);
+  }
+
+  /** A client whose wait was lost is disconnected, as by a server that restarts. Workers recover from that, and exit at an error. */
+  #answerOrLeave(reply: Uint8Array): Uint8Array {
+    if (reply !== NO_REPLY && !startsWith(reply, `-${LOST}`)) return reply;
+    this.#client.leave();
+    return NO_REPLY;
   }
 
   /**

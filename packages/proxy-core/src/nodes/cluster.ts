@@ -25,9 +25,11 @@ import type { Turn } from '../runtime/turn.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { Accesses, OWN_ACCESS } from './accesses.ts';
 import { AskError, askNode } from './ask-node.ts';
+import { type BrokenLink, settleBrokenLink } from './broken-links.ts';
 import { type Caller, SharedCaller } from './caller.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { Departures } from './departures.ts';
+import { encodeOpen } from './link-receipts.ts';
 import { LostPrimaries } from './lost-primaries.ts';
 import { MemberNetwork } from './member-network.ts';
 import { addressOf } from './members.ts';
@@ -57,6 +59,11 @@ const VERSION_ASSUMED = '7.0.0';
 const STOPPED: Obstacle = { cause: 'the proxy is shutting down', isLasting: true };
 /** Longer than any delay between two attempts of a command. */
 const PAST_ALL_RETRIES_MS = 60_000;
+/** Nodes keep receipts for this much longer than the proxy takes to notice a broken link and to ask for them. */
+const RECEIPTS_MARGIN_SECONDS = 10;
+/** Attempts are half a second apart or more, except the first ones. So the time ends the retries, and not their number. */
+const ATTEMPTS_PER_SECOND = 2;
+const ATTEMPTS_MIN = 50;
 
 /** What a {@link Cluster} needs of its worker. */
 export interface ClusterParts {
@@ -81,6 +88,7 @@ export class Cluster implements LinkHost {
   readonly primaries: Primaries = new Primaries(this);
   readonly accesses: Accesses;
   readonly sentScripts: SentScripts = new SentScripts();
+  readonly openReceipts: Uint8Array;
   /** For commands with the rights of the proxy itself. */
   readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */
@@ -134,7 +142,12 @@ export class Cluster implements LinkHost {
     });
     this.network = new MemberNetwork(this.namedNetwork, turn, identity);
     this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
-    const retries = new RetryPolicy(random, { patienceMs: settings.retrySeconds * 1000 });
+    const { retrySeconds, nodeTimeoutSeconds } = settings;
+    this.openReceipts = encodeOpen(retrySeconds + nodeTimeoutSeconds + RECEIPTS_MARGIN_SECONDS);
+    const retries = new RetryPolicy(random, {
+      patienceMs: retrySeconds * 1000,
+      attemptsMax: ATTEMPTS_MIN + Math.ceil(ATTEMPTS_PER_SECOND * retrySeconds),
+    });
     this.router = new RequestRouter(
       {
         table: this.table,
@@ -266,6 +279,10 @@ export class Cluster implements LinkHost {
     this.refresh(node);
     // The handshake may have failed for lack of the hostname.
     if (this.network.isTls && node.hostname === '') this.primaries.check(true);
+  }
+
+  linkBroke(link: BrokenLink): void {
+    settleBrokenLink(this, this.#isStopped ? { ...link, ticket: null } : link);
   }
 
   slotUnserved(node: ClusterNode): void {

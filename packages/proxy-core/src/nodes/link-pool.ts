@@ -52,7 +52,7 @@ export class LinkPool {
   giveBack(link: NodeLink, isClean: boolean): void {
     this.#taken.delete(link);
     const free = this.#free.get(link.node) ?? [];
-    if (!isClean || free.length >= FREE_MAX) link.close();
+    if (!isClean || free.length >= FREE_MAX) link.retire();
     else {
       free.push(link);
       this.#free.set(link.node, free);
@@ -84,7 +84,7 @@ export class LinkPool {
     for (const [node, links] of this.#free) {
       const kept = links.filter((link) => {
         const isKept = primaries.has(node) && nowMs - link.activeMs < FREE_TIMEOUT_MS;
-        if (!isKept) link.close();
+        if (!isKept) link.retire();
         return isKept && link.isOpen;
       });
       if (kept.length > 0) this.#free.set(node, kept);

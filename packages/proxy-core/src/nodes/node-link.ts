@@ -7,6 +7,8 @@
 // When a node has stalled, later requests are held back until it answers. If it never does, they have not run and cannot be the cause, so
 // they can go to its successor.
 //
+// A write is held back until the node has answered whether it keeps receipts for the link (`link-receipts.ts`).
+//
 // A side link carries requests at which the node may close the connection (`shared-links.ts`). It begins with PING, so that a node which
 // refuses one request differs from an address that closes every connection.
 
@@ -32,7 +34,9 @@ import type {
 import { BlockPool, Output } from '../runtime/output.ts';
 import type { Turn } from '../runtime/turn.ts';
 import { BatchReplies, batchError, causeOf, lacksReplicas } from './batch-replies.ts';
+import type { BrokenLink, LostRequest } from './broken-links.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
+import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
 import { LinkScripts } from './link-scripts.ts';
 import type { RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
@@ -68,6 +72,10 @@ export interface LinkHost {
   readonly router: RequestRouter;
   readonly metrics: Metrics;
   readonly sentScripts: SentScripts;
+  /** The command that asks a node for receipts. */
+  readonly openReceipts: Uint8Array;
+  /** A link has ended with unanswered requests. */
+  readonly linkBroke: (link: BrokenLink) => void;
   /** The slot table may be wrong. */
   readonly refresh: () => void;
   /** A node knows no owner of a slot. It may have been reset, and could join another cluster next. */
@@ -120,8 +128,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** The last requests of the queue, which were not written yet, if {@link Output.writes} is still `#writes`. */
   #unwritten = 0;
   #writes = 0;
-  /** The last entries of the queue, which wait for a sign of life. Null unless the node has stalled. */
+  /** The last entries of the queue, which wait for a sign of life or for the reply to OPEN. Null while nothing has to wait. */
   #held: LinkEntry[] | null = null;
+  #isOpening = false;
+  readonly #receipts: LinkReceipts = new LinkReceipts();
 
   constructor(
     host: LinkHost,
@@ -168,6 +178,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.#isMeasuring = this.#isReady && this.#observer !== null;
     }
     this.isOnlyAsked = isAsking && this.isOnlyAsked !== false;
+    if (this.#receipts.mustOpen(request)) this.#add(this.#host.openReceipts);
     this.scripts.prepare(request);
     const isScript = runsScript(request);
     // After READONLY, a primary that has become a replica would run a script up to its first write, instead of redirecting it.
@@ -182,8 +193,28 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   #add(entry: LinkEntry): void {
     this.#requests.push(entry);
-    if (this.#held !== null) this.#held.push(entry);
-    else if (this.#isReady) this.#write(entry);
+    if (this.#isReady) this.#writeOrHold(entry);
+  }
+
+  #writeOrHold(entry: LinkEntry): void {
+    if (this.#held !== null) {
+      this.#held.push(entry);
+      return;
+    }
+    this.#number(entry);
+    this.#write(entry);
+    if (entry !== this.#host.openReceipts) return;
+    this.#isOpening = true;
+    this.#held = [];
+  }
+
+  #number(entry: LinkEntry): void {
+    if (entry instanceof Uint8Array) {
+      this.#receipts.writesOwn();
+      return;
+    }
+    const acknowledgement = this.#receipts.writes(entry, this.#owesExec ? 2 : entry.replyCount);
+    if (acknowledgement !== null) this.#output.append(acknowledgement, 0, acknowledgement.length);
   }
 
   #write(entry: LinkEntry): void {
@@ -228,7 +259,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     for (let i = this.#requests.length; i > 0; i--) {
       const request = this.#requests.shift();
       this.#requests.push(request);
-      this.#write(request);
+      this.#writeOrHold(request);
     }
   }
 
@@ -239,7 +270,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.node.measured(nowMs - this.activeMs);
     }
     this.activeMs = nowMs;
-    if (this.#held !== null) this.#release(this.#held);
+    if (!this.#isOpening) this.#release();
     const replies = this.#replies;
     replies.push(chunk);
     try {
@@ -266,9 +297,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     }
   }
 
-  #release(held: readonly LinkEntry[]): void {
+  #release(): void {
+    const held = this.#held;
+    if (held === null) return;
     this.#held = null;
-    for (const entry of held) this.#write(entry);
+    for (const entry of held) this.#writeOrHold(entry);
   }
 
   /** Passes a long reply on as it is. Returns false if the link has to look at it. */
@@ -280,6 +313,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#requests.shift();
     const size = parts.reduce((sum, { length }) => sum + length, 0);
     this.scripts.answered(first, parts[0], 0, 1);
+    this.#receipts.answered(first, size);
     this.#observer?.succeeded(nowMs, first, size);
     this.#host.router.executedInParts(nowMs, first, parts);
     return true;
@@ -292,6 +326,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.#requests.shift();
       this.#isInScript = first === MULTI;
       if (this.#isInScript) this.#batch.add(bytes, start, end, 3);
+      else if (first === this.#host.openReceipts) this.#opened(bytes, start, end);
       else if (bytes[start] === MINUS) this.scripts.doubt();
     } else if (this.#isInScript) {
       this.#readScript(nowMs, first, bytes, start, end);
@@ -305,6 +340,12 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       if (isError && runsScript(first)) this.#ranBare(nowMs, first, bytes.subarray(start, end));
       else this.#replied(nowMs, first, bytes, start, end);
     }
+  }
+
+  #opened(bytes: Uint8Array, start: number, end: number): void {
+    this.#receipts.opened(bytes, start, end);
+    this.#isOpening = false;
+    this.#release();
   }
 
   /** The first error of a batch counts, or else its last reply. */
@@ -362,7 +403,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #ranBare(nowMs: number, request: RoutedRequest, reply: Uint8Array): void {
     const mayBeRefusal =
       refusalOf(reply, 0, reply.length) !== null || lacksReplicas(reply, 0, false);
-    if (request.isRead || !mayBeRefusal) {
+    if (request.isRead || !mayBeRefusal || lacksReceipts(reply, 0)) {
       this.#replied(nowMs, request, reply, 0, reply.length);
       return;
     }
@@ -380,6 +421,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   ): void {
     this.#observer?.replied(nowMs, request, bytes, start, end);
     this.scripts.answered(request, bytes, start, end);
+    this.#receipts.answered(request, end - start);
     this.#host.router.executed(nowMs, request, bytes, start, end);
   }
 
@@ -392,7 +434,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   ): void {
     this.#observer?.replied(nowMs, request, bytes, start, end);
     this.scripts.answered(request, bytes, start, end);
-    if (bytes[start] === MINUS && this.#mayAwaitReplicas(request, bytes, start)) {
+    this.#receipts.answered(request, end - start);
+    if (bytes[start] === MINUS && lacksReceipts(bytes, start)) this.#receipts.refused();
+    if (bytes[start] === MINUS && this.#mayWait(request, bytes, start)) {
       this.#host.router.writeRefused(nowMs, request, bytes, start, end);
       return;
     }
@@ -405,9 +449,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   /** A transaction on a link without an observer has watched keys. A refusal ends the watch, so it cannot be sent again. */
-  #mayAwaitReplicas({ replyCount }: RoutedRequest, error: Uint8Array, start: number): boolean {
+  #mayWait({ replyCount }: RoutedRequest, error: Uint8Array, start: number): boolean {
     const isBatch = replyCount > 1;
-    return lacksReplicas(error, start, isBatch) && !(isBatch && this.#observer === null);
+    const isPassing = lacksReplicas(error, start, isBatch) || lacksReceipts(error, start);
+    return isPassing && !(isBatch && this.#observer === null);
   }
 
   #greeted(bytes: Uint8Array, start: number, end: number): void {
@@ -460,7 +505,20 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     return buffered + (this.#held?.length ?? 0);
   }
 
-  /** Closes the connection. Requests without a reply get `reply`. Without one they are sent again elsewhere, or fail. */
+  /** Closes the connection, which no client waits for. The node can forget its receipts. */
+  retire(): void {
+    const hasReceipts = this.#receipts.ticket !== null;
+    this.#receipts.ticket = null;
+    if (!this.isOpen || !hasReceipts || this.waiting > 0) {
+      this.close();
+      return;
+    }
+    this.isOpen = false;
+    this.#connection.write(END_RECEIPTS);
+    this.#connection.end();
+  }
+
+  /** Closes the connection. Requests without a reply get `reply`. Without one they get their receipt, are sent again, or fail. */
   close(reply?: Uint8Array): void {
     if (!this.isOpen) return;
     this.isOpen = false;
@@ -468,19 +526,33 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#halfClosed?.timer.cancel();
     this.#halfClosed?.onClosed();
     const requests = this.#requests;
-    const unwritten = this.#unwrittenCount;
-    const nowMs = this.#host.time.monotonicMs();
-    const { router } = this.#host;
+    const { router, time } = this.#host;
     const isToBlame = this.#isSide && requests.requestCount() === 1;
-    const hasStalled = this.hasStalled(nowMs);
-    while (requests.length > 0) {
+    const hasStalled = this.hasStalled(time.monotonicMs());
+    const wasDropped = this.#wasDropped;
+    this.#host.linkBroke({
+      requests: this.#takeRequests(),
+      ticket: this.#halfClosed === null ? this.#receipts.ticket : null,
+      report: ({ request, wasSent }) => {
+        const nowMs = time.monotonicMs();
+        if (reply !== undefined) router.executed(nowMs, request, reply, 0, reply.length);
+        else if (wasSent && wasDropped) router.dropped(nowMs, request, isToBlame, hasStalled);
+        else router.lost(nowMs, request, wasSent, hasStalled);
+      },
+    });
+  }
+
+  #takeRequests(): LostRequest[] {
+    const requests = this.#requests;
+    const unwritten = this.#unwrittenCount;
+    const lost: LostRequest[] = [];
+    for (let isWrapped = this.#isInScript; requests.length > 0; ) {
       const wasSent = this.#isReady && requests.length > unwritten;
       const request = requests.shift();
-      if (request instanceof Uint8Array) continue;
-      if (reply !== undefined) router.executed(nowMs, request, reply, 0, reply.length);
-      else if (wasSent && this.#wasDropped) router.dropped(nowMs, request, isToBlame, hasStalled);
-      else router.lost(nowMs, request, wasSent, hasStalled);
+      if (!(request instanceof Uint8Array)) lost.push({ request, wasSent, isWrapped });
+      isWrapped = request === MULTI;
     }
+    return lost;
   }
 
   #fail(reason: string): void {

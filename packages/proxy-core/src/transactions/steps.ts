@@ -31,7 +31,7 @@ const HAZARD_FLAGS = {
 
 /** The flags that decide whether a step is repeated after its connection broke. */
 export function repeatFlagsOf(command: Command): number {
-  return isRepeatable(command) ? StepFlag.read | HAZARD_FLAGS[hazardOf(command)] : 0;
+  return (isRepeatable(command) ? StepFlag.read : 0) | HAZARD_FLAGS[hazardOf(command)];
 }
 
 export class Steps {
@@ -47,7 +47,7 @@ export class Steps {
     return this.#ends.length;
   }
 
-  /** The worst that one of the reads can do to a node. */
+  /** The worst that one of the steps can do to a node. */
   get hazard(): Hazard {
     if (this.anyHas(StepFlag.mayCrash)) return 'crash';
     if (this.anyHas(StepFlag.mayStall)) return 'stall';

@@ -93,6 +93,11 @@ export class PendingRequest extends ReplyPlace {
   blameCount = 0;
   /** How often a node has fallen silent while it had this request. */
   stallCount = 0;
+  /** Set by `RequestRouter.clear`, for the loss that is reported next; and how often that has happened. */
+  isCleared = false;
+  clearedCount = 0;
+  /** For the caller: the number of its last command on its connection. */
+  linkNumber = 0;
   nextInLane: PendingRequest | null = null;
   previousInLane: PendingRequest | null = null;
 

@@ -14,7 +14,9 @@
 // A node closes a connection that exceeds one of its limits, and all requests on it are lost. So a large request, and a read that was
 // lost in this way, go alone in their lane. The caller can then give them another connection without changing the order.
 //
-// A read that may have stopped its node is not repeated: see `hazard.ts`.
+// A caller that can find out whether a lost write has run suspends its lane meanwhile, and then reports its reply or clears it.
+//
+// A command that may have stopped its node is not repeated: see `hazard.ts`.
 //
 // Inputs are methods and effects are calls, because objects for them would be allocated for each command.
 
@@ -26,7 +28,12 @@ import { ReplyMerger } from '../commands/reply-merger.ts';
 import type { Route } from '../commands/slot-finder.ts';
 import type { SplitCommand } from '../commands/split-command.ts';
 import { RouterError } from '../errors.ts';
-import { type Hazard, hazardOf, mayHaveStoppedNode } from '../redirections/hazard.ts';
+import {
+  type Hazard,
+  hazardOf,
+  mayHaveStoppedNode,
+  mayHaveStoppedTwo,
+} from '../redirections/hazard.ts';
 import { type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
@@ -45,7 +52,8 @@ const BLOCKED_MS_MIN = 250;
  * A node that crashes or loses its lead does it once, and then refuses the read or the connection.
  */
 const BLAMES_MAX = 4;
-const LOST = 'ERR connection to the node lost, the command may have been executed';
+/** The error for a write whose connection broke. */
+export const LOST = 'ERR connection to the node lost, the command may have been executed';
 const encoder = new TextEncoder();
 
 /** A command on its way to a node. */
@@ -77,7 +85,7 @@ export interface RequestBatch {
   readonly replyCount: number;
   /** Whether they may be repeated after the connection broke. */
   readonly isRead: boolean;
-  /** The worst that one of them can do to a node, if they only read. `none` by default. */
+  /** The worst that one of them can do to a node. `none` by default. */
   readonly hazard?: Hazard;
   /** Whether no replica may execute them, although they only read. */
   readonly needsPrimary?: boolean;
@@ -359,17 +367,33 @@ export class RequestRouter {
     this.#lose(nowMs, pending, wasSent, hasStalled);
   }
 
+  /** The connection of a request broke, and its outcome is reported later. Its lane sends nothing until then. @internal */
+  suspend(request: RoutedRequest): void {
+    (request as PendingRequest).lane.isInterrupted = true;
+  }
+
+  /** The request has had no effect, so it may be repeated like a read. Call {@link lost} or {@link dropped} next. @internal */
+  clear(request: RoutedRequest): void {
+    const pending = request as PendingRequest;
+    pending.isCleared = true;
+    pending.clearedCount++;
+  }
+
   #lose(nowMs: number, pending: PendingRequest, wasSent: boolean, hasStalled: boolean): void {
-    const { lane, isRead, command } = pending;
+    const { lane, isRead, command, isCleared } = pending;
+    pending.isCleared = false;
     lane.inFlight--;
     this.#effects.refresh(lane.node ?? undefined);
     if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
     const hazard = command === null ? pending.hazard : hazardOf(command);
     if (wasSent && hasStalled) pending.stallCount++;
-    if (wasSent && !isRead) {
+    const isSuspect = isCleared
+      ? mayHaveStoppedTwo(hazard, pending.stallCount, pending.clearedCount)
+      : mayHaveStoppedNode(hazard, pending.stallCount);
+    if (wasSent && !isRead && !isCleared) {
       this.#failOvertaken(lane, pending);
       this.#fail(pending, LOST);
-    } else if (wasSent && mayHaveStoppedNode(hazard, pending.stallCount)) {
+    } else if (wasSent && isSuspect) {
       this.#fail(pending, `${LOST}. It is not repeated, because it may have stopped the node`);
     } else if (!this.#postpone(nowMs, pending, 'noReply')) {
       const cause = causeOf(this.#effects.obstacle?.(lane.node));

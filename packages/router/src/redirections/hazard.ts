@@ -1,10 +1,10 @@
-// Which reads may have stopped the node that had them. Repeating such a read would stop the node's successor
+// Which commands may have stopped the node that had them. Repeating such a command would stop the node's successor
 // too, and so take the whole shard down.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 
 /**
- * What a read can do to a node:
+ * What a command can do to a node:
  *
  * - `none`: it takes little time whatever the data is, or it only tells something about the node.
  * - `slow`: its time grows with its data or its reply, as with HGETALL. It is rarely the cause, so it is repeated after one silent node.
@@ -22,11 +22,16 @@ export function mayHaveStoppedNode(hazard: Hazard, stallCount: number): boolean 
   return hazard === 'crash' || stallCount > (hazard === 'slow' ? 1 : 0);
 }
 
-/** What the command can do to a node, if it is a read. */
+/** The same where a shard with durable writes has lost the command, which gets a second attempt. `lossCount`: how often it was lost. */
+export function mayHaveStoppedTwo(hazard: Hazard, stallCount: number, lossCount: number): boolean {
+  return hazard !== 'none' && (hazard === 'crash' ? lossCount : stallCount) > 1;
+}
+
+/** What the command can do to a node. Writes count as harmless, except scripts and those of extensions. */
 export function hazardOf({ flags, facts, fullName }: Command): Hazard {
   // The command of an extension that runs others lacks the flag `module`.
   if (facts.tips?.includes('runs_commands')) return 'crash';
   if (facts.flags?.includes('module')) return BUILT_IN_MODULES.test(fullName) ? 'slow' : 'crash';
-  if (!(flags & CommandFlag.readonly) || flags & CommandFlag.fast) return 'none';
-  return flags & CommandFlag.script || fullName === 'lcs' ? 'stall' : 'slow';
+  if (flags & CommandFlag.script || fullName === 'lcs') return 'stall';
+  return flags & CommandFlag.readonly && !(flags & CommandFlag.fast) ? 'slow' : 'none';
 }

@@ -1,0 +1,137 @@
+// The requests of a link that has broken. With receipts, those of clients that had a write in flight wait until the shard has said what has
+// run. They are then answered from the receipts, or sent again.
+
+import { CommandFlag } from '@slotmesh/command-table';
+import { encodeCommand } from '@slotmesh/resp';
+import { RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
+import type { RoutedRequest } from '@slotmesh/router';
+import type { PendingRequest } from '@slotmesh/router/internal';
+import { decodeReply } from '../protocol/merge-replies.ts';
+import { startTask, type Task, waitFor } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
+import { callBatch, type Routing } from './call-slot.ts';
+import { type Outcome, outcomesOf, type Receipts, type SentRequest } from './receipt-rule.ts';
+
+const STAR = 0x2a;
+const COLON = 0x3a;
+/** They change only what is replicated, or nothing. Commands that act on the node itself have neither flag, or `admin`. */
+const REPLICATED = CommandFlag.write | CommandFlag.mayReplicate;
+
+/** A request without a reply. */
+export interface LostRequest {
+  readonly request: RoutedRequest;
+  /** False if no byte of it was written. */
+  readonly wasSent: boolean;
+  /** It is a script between MULTI and EXEC. */
+  readonly isWrapped: boolean;
+}
+
+export interface BrokenLink {
+  /** In the order in which they were sent. */
+  readonly requests: readonly LostRequest[];
+  /** Null if the link had no receipts, or nobody waits for them. */
+  readonly ticket: string | null;
+  /** Tells the router that a request has lost its connection. */
+  readonly report: (lost: LostRequest) => void;
+}
+
+interface BrokenLinkHost extends Routing {
+  readonly turn: Turn;
+  /** The lowest slot of each primary. */
+  lowestSlots(): number[];
+}
+
+export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
+  const { requests, ticket, report } = link;
+  const writers = new Set<object>();
+  for (const { request, wasSent } of ticket === null ? [] : requests) {
+    if (wasSent && !request.isRead) writers.add(laneOf(request));
+  }
+  const waiting = requests.filter(({ request }) => writers.has(laneOf(request)));
+  for (const { request } of waiting) host.router.suspend(request);
+  for (const lost of requests) {
+    if (writers.has(laneOf(lost.request))) continue;
+    if (ticket !== null && lost.wasSent) host.router.clear(lost.request);
+    report(lost);
+  }
+  if (ticket === null || waiting.length === 0) return;
+  // The router may be sending.
+  host.turn.defer(() =>
+    startTask(host.turn, askFor(host, ticket, waiting[0].request.slot), (receipts) =>
+      resume(host, waiting, receipts, report),
+    ),
+  );
+}
+
+function resume(
+  { router, time }: Routing,
+  waiting: readonly LostRequest[],
+  receipts: Receipts | null,
+  report: BrokenLink['report'],
+): void {
+  const outcomes = outcomesOf(waiting.filter(({ wasSent }) => wasSent).map(describe), receipts);
+  for (const [i, lost] of waiting.entries()) {
+    // Requests that were not sent are the last ones.
+    const outcome: Outcome = outcomes[i] ?? 'repeat';
+    if (outcome instanceof Uint8Array) {
+      router.executed(time.monotonicMs(), lost.request, outcome, 0, outcome.length);
+      continue;
+    }
+    if (outcome === 'repeat' && lost.wasSent) router.clear(lost.request);
+    report(lost);
+  }
+}
+
+/** Asks the primary of a slot of the link. If that one does not know the link, the slot may have moved, so all primaries are asked. */
+function* askFor(host: BrokenLinkHost, ticket: string, slot: number): Task<Receipts | null> {
+  const bytes = encodeCommand([RECEIPTS_COMMAND, 'CLOSE', ticket]);
+  const ask = (one: number): Task<Uint8Array> =>
+    callBatch(
+      host,
+      { slot: one, bytes, replyCount: 1, isRead: true, needsPrimary: true },
+      host.ownCaller,
+    );
+  const reply = yield* ask(slot);
+  if (reply[0] !== COLON) return receiptsIn(reply);
+  const slots = host.lowestSlots();
+  if (slots.length === 1) return null;
+  return yield* waitFor<Receipts | null>((done) => {
+    let missing = slots.length;
+    for (const one of slots) {
+      startTask(host.turn, ask(one), (other) => {
+        if (--missing === 0 || other[0] === STAR) done(receiptsIn(other));
+      });
+    }
+  });
+}
+
+function receiptsIn(reply: Uint8Array): Receipts | null {
+  const list = reply[0] === STAR ? decodeReply(reply) : null;
+  if (!Array.isArray(list)) return null;
+  const replies = new Map<number, Uint8Array>();
+  for (let i = 1; i + 1 < list.length; i += 2)
+    replies.set(Number(list[i]), list[i + 1] as Uint8Array);
+  return { doubtUpTo: Number(list[0]), replies };
+}
+
+function laneOf(request: RoutedRequest): object {
+  return (request as PendingRequest).lane;
+}
+
+function describe({ request, isWrapped }: LostRequest): SentRequest {
+  const { linkNumber, replyCount, lane } = request as PendingRequest;
+  const count = isWrapped ? 3 : replyCount;
+  return {
+    number: linkNumber,
+    count,
+    effect: effectOf(request as PendingRequest),
+    isWrapped,
+    lane,
+  };
+}
+
+function effectOf({ isRead, command, replyCount, wait }: PendingRequest): SentRequest['effect'] {
+  if (isRead) return 'read';
+  if (command === null) return replyCount > 1 || wait !== null ? 'write' : 'other';
+  return (command.flags & REPLICATED) !== 0 ? 'write' : 'other';
+}

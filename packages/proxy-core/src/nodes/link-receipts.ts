@@ -1,0 +1,99 @@
+// Hot path: per command. The proxy's side of the receipts of one connection: see docs/internals/receipts.md.
+//
+// Both ends count the commands after OPEN, so a request carries no number. A link opens before its first write, and again when the node
+// has refused a write for lack of receipts.
+
+import { CommandFlag } from '@slotmesh/command-table';
+import { encodeCommand, latin1 } from '@slotmesh/resp';
+import { RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
+import type { RoutedRequest } from '@slotmesh/router';
+import type { PendingRequest } from '@slotmesh/router/internal';
+import { startsWith } from '../runtime/bytes.ts';
+
+const PLUS = 0x2b;
+/** A read acknowledges earlier replies only beyond one of these. A write always does, so that its note repeats none of them. */
+const UNACKNOWLEDGED_COUNT_MAX = 64;
+const UNACKNOWLEDGED_BYTES_MAX = 16 * 1024;
+const CLOSED = `-${RECEIPTS_CLOSED}\r\n`;
+
+/** The last command on a link whose receipts nobody will ask for. It has no reply. */
+export const END_RECEIPTS: Uint8Array = encodeCommand([RECEIPTS_COMMAND, 'END']);
+
+/** The node keeps the link's receipts for this long after the connection has ended. */
+export function encodeOpen(keepSeconds: number): Uint8Array {
+  return encodeCommand([RECEIPTS_COMMAND, 'OPEN', String(Math.ceil(keepSeconds))]);
+}
+
+/** Whether a node has refused a write because its link has to be opened again. */
+export function lacksReceipts(bytes: Uint8Array, start: number): boolean {
+  return startsWith(bytes, CLOSED, start);
+}
+
+export class LinkReceipts {
+  /** Names the receipts of the commands in flight. Null if there are none. */
+  ticket: string | null = null;
+  /** `new`: OPEN was never sent. `answered`: with or without a ticket. `closed`, `refused`: the node has refused OPEN, or a request. */
+  #state: 'new' | 'opening' | 'answered' | 'closed' | 'refused' = 'new';
+  #sent = 0;
+  #answered = 0;
+  #acknowledged = 0;
+  #receivedBytes = 0;
+
+  /** Whether OPEN has to precede the request. A script that only reads is included, because receipts allow it a second attempt. */
+  mustOpen({ isRead, command }: RoutedRequest): boolean {
+    const state = this.#state;
+    if (state === 'answered' || state === 'opening') return false;
+    const isScript = command !== null && (command.flags & CommandFlag.script) !== 0;
+    if (isRead && state !== 'refused' && !(isScript && state === 'new')) return false;
+    this.#state = 'opening';
+    return true;
+  }
+
+  /** The reply to OPEN. All earlier commands are answered by then. */
+  opened(bytes: Uint8Array, start: number, end: number): void {
+    this.ticket = bytes[start] === PLUS ? latin1(bytes, start + 1, end - 2) : null;
+    this.#state = lacksReceipts(bytes, start) ? 'closed' : 'answered';
+    this.#sent = 0;
+    this.#answered = 0;
+    this.#acknowledged = 0;
+  }
+
+  /** The node has refused a write for lack of receipts. */
+  refused(): void {
+    if (this.#state !== 'opening') this.#state = 'refused';
+  }
+
+  /** The link writes a command of its own. */
+  writesOwn(): void {
+    this.#sent++;
+  }
+
+  /** The link writes a request, which has this many commands. Returns the ACK to write before it, or null. */
+  writes(request: RoutedRequest, count: number): Uint8Array | null {
+    const pending = request as PendingRequest;
+    this.#sent += count;
+    pending.linkNumber = this.#sent;
+    if (this.ticket === null) return null;
+    const behind = this.#answered - this.#acknowledged;
+    const earlier = pending.previousInLane;
+    const isDue = pending.isRead
+      ? behind > UNACKNOWLEDGED_COUNT_MAX ||
+        (behind > 0 && this.#receivedBytes > UNACKNOWLEDGED_BYTES_MAX)
+      : behind > 0 || earlier?.isRead;
+    if (!isDue) return null;
+    this.#acknowledged = this.#answered;
+    this.#receivedBytes = 0;
+    const words = [RECEIPTS_COMMAND, 'ACK', String(this.#answered)];
+    // The client's reads cannot run again after this write, so they need receipts too.
+    for (let read = pending.isRead ? null : earlier; read?.isRead; read = read.previousInLane) {
+      words.push(String(read.linkNumber));
+    }
+    return encodeCommand(words);
+  }
+
+  /** A request has its whole reply, which has this many bytes. */
+  answered(request: RoutedRequest, size: number): void {
+    this.#answered = (request as PendingRequest).linkNumber;
+    this.#receivedBytes += size;
+  }
+}
