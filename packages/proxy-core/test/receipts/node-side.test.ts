@@ -1,0 +1,103 @@
+// The protocol of receipts at a node, spoken without a proxy.
+
+import { encodeCommand } from '@slotmesh/resp';
+import { expect, it } from 'vitest';
+import { durableShard, heal, infoNumber, leaderOf } from '../support/durable-shard.ts';
+import { shown } from '../support/operator.ts';
+import { VirtualClient } from '../support/virtual-proxy.ts';
+
+const RECEIPTS = 'SLOTMESH.RECEIPTS';
+
+function linkTo({ cluster }, node, keepSeconds = '30') {
+  const link = new VirtualClient(cluster, cluster.nodes[node]);
+  return { link, ticket: shown(link.call(RECEIPTS, 'OPEN', keepSeconds)) };
+}
+
+function close(scene, ticket) {
+  const asker = new VirtualClient(scene.cluster, scene.cluster.nodes[leaderOf(scene)]);
+  return asker.call(RECEIPTS, 'CLOSE', ticket);
+}
+
+it('CLOSE returns the unacknowledged replies, ends the connection, and can be repeated', () => {
+  const scene = durableShard();
+  const { link, ticket } = linkTo(scene, 0);
+  for (const line of ['INCR n', 'INCR n', 'GET n', 'GET m']) link.call(...line.split(' '));
+  link.send(RECEIPTS, 'ACK', '1', '3');
+  link.call('INCR', 'n');
+  const expected = [0, 2, ':2\r\n', 3, '$1\r\n2\r\n', 5, ':3\r\n'];
+  expect([close(scene, ticket), close(scene, ticket)]).toEqual([expected, expected]);
+  expect(link.isClosed).toBe(true);
+});
+
+it('a connection that has outlived a failover may not write when its node leads again', () => {
+  const scene = durableShard();
+  const { link, ticket } = linkTo(scene, 0);
+  for (const node of [1, 0]) {
+    expect(scene.cluster.call(node, 'CLUSTER', 'FAILOVER')).toBe('OK');
+    heal(scene);
+    expect(leaderOf(scene)).toBe(node);
+    if (node === 1) expect(close(scene, ticket)).toEqual([0]);
+  }
+  expect(shown(link.call('INCR', 'n'))).toMatch(/^-TRYAGAIN/);
+  expect(link.call('GET', 'n')).toBe(null);
+});
+
+it('a replica neither opens a link nor answers for one', () => {
+  const scene = durableShard();
+  const { ticket } = linkTo(scene, 0);
+  const { link, ticket: refusal } = linkTo(scene, 1);
+  expect(refusal).toMatch(/^-TRYAGAIN/);
+  expect(shown(link.call('PUBLISH', 'news', 'x'))).toMatch(/^-TRYAGAIN/);
+  expect(shown(link.call(RECEIPTS, 'CLOSE', ticket))).toMatch(/^-CLUSTERDOWN/);
+});
+
+it('a link ends on all nodes when its time is over, which starts again at a successor', () => {
+  const scene = durableShard();
+  const { link, ticket } = linkTo(scene, 0, '10');
+  link.call('INCR', 'n');
+  scene.cluster.advance(60_000);
+  link.connection.destroy();
+  scene.cluster.advance(8000);
+  scene.cluster.nodes[0].kill();
+  scene.cluster.advance(8000);
+  expect(close(scene, ticket)).toEqual([0, 1, ':1\r\n']);
+  heal(scene);
+  scene.cluster.advance(12_000);
+  expect(close(scene, ticket)).toBe(0);
+  for (const field of ['receipt_links', 'receipt_bytes']) {
+    expect([0, 1, 2].map((node) => infoNumber(scene, node, field))).toEqual([0, 0, 0]);
+  }
+});
+
+it('a peer that never acknowledges takes bounded memory, and its oldest writes are in doubt', () => {
+  const scene = durableShard({}, { appendonly: 'no' });
+  const { link, ticket } = linkTo(scene, 0);
+  const value = 'x'.repeat(500_000);
+  for (let i = 0; i < 12; i++) link.call('SET', 'k', value, 'GET');
+  for (let i = 0; i < 12; i++) link.call('GET', 'k');
+  expect(infoNumber(scene, 0, 'receipt_bytes')).toBeLessThan(6 * 1024 * 1024);
+  const [doubtUpTo, ...rest] = close(scene, ticket);
+  const numbers = rest.filter((one) => typeof one === 'number');
+  expect([doubtUpTo, numbers]).toEqual([4, [5, 6, 7, 8, 9, 10, 11, 12]]);
+});
+
+it('needs a login, and takes no note from a client', () => {
+  const scene = durableShard();
+  const { link, ticket } = linkTo(scene, 0);
+  const id = Buffer.from(ticket.split('/')[1], 'hex');
+  link.connection.write(
+    encodeCommand(['ECHO', Buffer.concat([Buffer.from('slotmesh-receipte'), id])]),
+  );
+  link.next();
+  expect(close(scene, ticket)).toEqual([0]);
+  scene.cluster.call(0, 'CONFIG', 'SET', 'requirepass', 'word');
+  expect(linkTo(scene, 0).ticket).toMatch(/^-NOAUTH/);
+});
+
+it.each([['OPEN'], ['ACK', '1'], ['END'], ['CLOSE', 'a', 'b'], ['WHAT', '1']])(
+  'refuses %s in the wrong form',
+  (...words) => {
+    const { cluster } = durableShard();
+    expect(shown(cluster.call(0, RECEIPTS, ...words))).toMatch(/^-ERR unknown command/);
+  },
+);
