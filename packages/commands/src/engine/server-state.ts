@@ -66,6 +66,7 @@ export class ServerState extends Services {
     filePositions?.update();
     this.#updateDurableReplies();
     availability.read();
+    this.messages.stateChanged();
     if (filePositions?.isActive === false) propagation.reset(Sink.file);
     if (availability.isReplica !== wasReplica) {
       propagation.reset(Sink.replicas);
@@ -109,6 +110,7 @@ export class ServerState extends Services {
   /** Ends subscriptions, tracking, MONITOR, watches and the transaction of a client. */
   forgetState(session: Session): void {
     this.pubsub.forget(session);
+    this.messages.forget(session);
     this.tracking.turnOff(session);
     this.observer.monitors.remove(session);
     this.endTransaction(session);

@@ -19,6 +19,7 @@ import { Pause } from './blocking/pause.ts';
 import { WaitingClients } from './blocking/waiting-clients.ts';
 import { CommandNames } from './command-names.ts';
 import { ImportState } from './import-state.ts';
+import { NumberedMessages } from './messages/numbered-messages.ts';
 import { KeyEvents } from './notifications/key-events.ts';
 import { Pushes } from './notifications/pushes.ts';
 import { PubSub } from './notifications/subscriptions.ts';
@@ -69,6 +70,7 @@ export abstract class Services {
 
   readonly pushes: Pushes = new Pushes();
   readonly pubsub: PubSub;
+  readonly messages: NumberedMessages;
   readonly watchedKeys: WatchedKeys;
   readonly tracking: Tracking;
   readonly keyEvents: KeyEvents;
@@ -112,6 +114,7 @@ export abstract class Services {
       if (isWeaker) this.waiting.release('pause');
     });
     this.pubsub = new PubSub(this.pushes, this);
+    this.messages = new NumberedMessages(this);
     this.watchedKeys = new WatchedKeys(this, () => ports.cluster !== null);
     this.tracking = new Tracking(this.clients, this.pushes, this);
     this.keyEvents = new KeyEvents(this);
@@ -125,9 +128,24 @@ export abstract class Services {
 
   // ---- published messages ----------------------------------------------------------------------------------------
 
-  /** Delivers a message to the subscribers here; returns how many deliveries there were. */
+  /** Delivers a message of another node to the subscribers here; returns how many deliveries there were. */
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): number {
-    const receivers = this.pubsub.publish(sharded, channel, message);
+    return this.#deliver(
+      this.messages.receive(sharded, channel, message),
+      sharded,
+      channel,
+      message,
+    );
+  }
+
+  /** `numbered` counts the deliveries if the message has got a number, and is null if they are still to be made. */
+  #deliver(
+    numbered: number | null,
+    sharded: boolean,
+    channel: Uint8Array,
+    message: Uint8Array,
+  ): number {
+    const receivers = numbered ?? this.pubsub.publish(sharded, channel, message);
     if (sharded) this.slotStats?.delivered(channel, message, receivers);
     return receivers;
   }
@@ -140,7 +158,8 @@ export abstract class Services {
       this.undo.defer(this.#publishDeferred, args, Number(sharded));
       return this.pubsub.receiverCount(sharded, channel);
     }
-    const receivers = this.publish(sharded, channel, message);
+    const numbered = this.messages.publish(sharded, channel, message);
+    const receivers = this.#deliver(numbered, sharded, channel, message);
     this.ports.cluster?.publish(sharded, channel, message);
     return receivers;
   }

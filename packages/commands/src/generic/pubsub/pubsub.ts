@@ -23,9 +23,10 @@ export function psubscribeCommand(context: CommandContext, args: Arguments): voi
 /** Subscribes to all names, or to none. */
 function subscribe(context: CommandContext, args: Arguments, kind: SubscriptionKind): void {
   const { session } = context;
-  const { pubsub, clientBudget } = context.server;
+  const { pubsub, messages, clientBudget } = context.server;
   const bytes = pubsub.tables[kind].growthBytes(session, 0, args, 1, args.count - 1);
-  const refusal = clientBudget.refusal(session, bytes, 'these subscriptions');
+  const refusal =
+    messages.refusal(session, kind) ?? clientBudget.refusal(session, bytes, 'these subscriptions');
   if (refusal !== null) {
     context.error(refusal);
     return;
@@ -33,6 +34,7 @@ function subscribe(context: CommandContext, args: Arguments, kind: SubscriptionK
   for (let i = 1; i < args.count; i++) {
     pubsub.add(session, kind, args.buffer, args.starts[i], args.ends[i]);
   }
+  if (!context.isInner) messages.subscribed(session);
 }
 
 export function unsubscribeCommand(context: CommandContext, args: Arguments): void {
@@ -79,6 +81,7 @@ function publish(
   const isAlone = context.server.ports.cluster === null;
   // Only the cluster bus may keep the message after the command.
   const message = isAlone ? args.buffer.subarray(args.starts[2], args.ends[2]) : copyOf(args, 2);
+  context.server.messages.holdReply(context.session, sharded);
   const receivers = context.server.publishToCluster(sharded, channel, message);
   // In a cluster the bus reaches the replicas.
   if (isAlone) context.dirty = true;

@@ -31,7 +31,7 @@ export class PatternMatcher {
   next(from: number, channel: Uint8Array): number {
     const patterns = this.#patterns;
     for (let id = from; id < patterns.end; id++) {
-      if (patterns.has(id) && this.#matches(id, channel)) return id;
+      if (patterns.has(id) && this.matches(id, channel)) return id;
     }
     return NONE;
   }
@@ -46,7 +46,7 @@ export class PatternMatcher {
     this.#parsedBytes = 0;
   }
 
-  #matches(id: number, channel: Uint8Array): boolean {
+  matches(id: number, channel: Uint8Array): boolean {
     const { buffer } = this.#patterns;
     const start = this.#patterns.startOf(id);
     const end = this.#patterns.endOf(id);

@@ -17,6 +17,12 @@ const WORDS = {
   patterns: { begins: 'psubscribe', ends: 'punsubscribe' },
 } as const;
 
+/** Chooses the subscribers that get a message. */
+export interface Audience {
+  /** Called before each delivery. */
+  admits(session: Session): boolean;
+}
+
 /** Channels, patterns and shard channels, with their subscribers. */
 export class PubSub {
   /** Clients with a subscription. @internal */
@@ -183,19 +189,59 @@ export class PubSub {
 
   // ---- messages --------------------------------------------------------------------------------------------------
 
-  /** Delivers to the subscribers here; returns how many deliveries there were. */
-  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): number {
+  /** Delivers to the subscribers here; returns how many subscriptions match. */
+  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array, audience?: Audience): number {
     const table = this.tables[kindOf(sharded)];
     let count = 0;
     table.visit(table.names.find(0, channel, 0, channel.length), (session) => {
-      const reply = this.#pushes.to(session);
-      reply.push(3);
-      reply.text(sharded ? 'smessage' : 'message');
-      reply.bulk(channel);
-      reply.bulk(message);
+      if (audience?.admits(session) !== false) this.#send(session, sharded, channel, message);
       count++;
     });
-    return sharded ? count : count + this.#publishToPatterns(channel, message);
+    return sharded ? count : count + this.#publishToPatterns(channel, message, audience);
+  }
+
+  /** As {@link publish}, for one subscriber. @internal */
+  publishTo(
+    session: Session,
+    sharded: boolean,
+    channel: Uint8Array,
+    message: Uint8Array,
+    audience: Audience,
+  ): void {
+    const table = this.tables[kindOf(sharded)];
+    const pair = table.pairOf(session, table.names.find(0, channel, 0, channel.length));
+    if (pair !== NONE && audience.admits(session)) this.#send(session, sharded, channel, message);
+    if (sharded) return;
+    const { patterns } = this.tables;
+    patterns.some(session, (own) => {
+      const id = patterns.nameOf(own);
+      if (this.#matcher.matches(id, channel) && audience.admits(session)) {
+        this.#sendMatch(session, patterns.names.bytesOf(id), channel, message);
+      }
+      return session.closed;
+    });
+  }
+
+  #send(session: Session, sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
+    const reply = this.#pushes.to(session);
+    reply.push(3);
+    reply.text(sharded ? 'smessage' : 'message');
+    reply.bulk(channel);
+    reply.bulk(message);
+  }
+
+  #sendMatch(
+    session: Session,
+    pattern: Uint8Array,
+    channel: Uint8Array,
+    message: Uint8Array,
+  ): void {
+    const reply = this.#pushes.to(session);
+    reply.push(4);
+    reply.text('pmessage');
+    reply.bulk(pattern);
+    reply.bulk(channel);
+    reply.bulk(message);
   }
 
   /** How many deliveries {@link publish} would make. */
@@ -210,19 +256,15 @@ export class PubSub {
     return count;
   }
 
-  #publishToPatterns(channel: Uint8Array, message: Uint8Array): number {
+  #publishToPatterns(channel: Uint8Array, message: Uint8Array, audience?: Audience): number {
     const { patterns } = this.tables;
     const matcher = this.#matcher;
     let count = 0;
     for (let id = matcher.next(0, channel); id !== NONE; id = matcher.next(id + 1, channel)) {
       const pattern = patterns.names.bytesOf(id);
       patterns.visit(id, (session) => {
-        const reply = this.#pushes.to(session);
-        reply.push(4);
-        reply.text('pmessage');
-        reply.bulk(pattern);
-        reply.bulk(channel);
-        reply.bulk(message);
+        if (audience?.admits(session) !== false)
+          this.#sendMatch(session, pattern, channel, message);
         count++;
       });
     }

@@ -1,0 +1,333 @@
+// Hot path with durable writes: per published message. The leader numbers the messages of its shard and sends them through the stream,
+// so every member has each message that a subscriber has got. A proxy resumes from its last number: docs/internals/messages.md.
+
+import type { Arguments } from '@slotmesh/resp';
+import type { Ports } from '../../ports/ports.ts';
+import type { ReplicationPort } from '../../ports/replication-port.ts';
+import type { Session } from '../../sessions/session.ts';
+import type { Availability } from '../availability.ts';
+import type { Pushes } from '../notifications/pushes.ts';
+import type { PubSub, SubscriptionKind } from '../notifications/subscriptions.ts';
+import { ANY_DATABASE, type ChangeFeed, Sink } from '../propagation/change-feed.ts';
+import type { DurableReplies } from '../propagation/durable-replies.ts';
+import type { Propagation } from '../propagation/propagation.ts';
+import { AwaitedCopies } from './awaited-copies.ts';
+import {
+  entryOfNote,
+  MessageNote,
+  numberingNote,
+  numberingOfNote,
+  type Term,
+  UNNUMBERED_NOTE,
+} from './message-notes.ts';
+import { EntryFlag, MessageRun, RUN_BYTES_MAX } from './message-run.ts';
+import {
+  type MessagePosition,
+  ResumingSubscribers,
+  type Resumption,
+} from './resuming-subscribers.ts';
+
+/** A subscriber that was away during more terms has a gap. */
+const TERMS_MAX = 16;
+/** The position of an idle subscriber is renewed before the run drops it. */
+const RENEWAL_BYTES = RUN_BYTES_MAX / 4;
+/** It is also renewed after this many messages, at most once in the interval, so that a resumption has little to search. */
+const RENEWAL_COUNT = 1024;
+const RENEWAL_INTERVAL_MS = 1000;
+const NOT_LEADING = 'TRYAGAIN This node does not lead its shard';
+
+interface MessageParts {
+  readonly ports: Ports;
+  readonly replication: ReplicationPort | null;
+  readonly durableReplies: DurableReplies | null;
+  readonly availability: Availability;
+  readonly feed: ChangeFeed;
+  readonly propagation: Propagation;
+  readonly pubsub: PubSub;
+  readonly pushes: Pushes;
+  readonly nowMs: number;
+}
+
+/** What a member knows of the messages of its shard. */
+interface Known {
+  readonly run: MessageRun;
+  readonly copies: AwaitedCopies;
+  /** The latest last. */
+  terms: readonly Term[];
+}
+
+export class NumberedMessages {
+  readonly #server: MessageParts;
+  readonly #subscribers: ResumingSubscribers;
+  readonly #note = new MessageNote();
+  #known: Known | null = null;
+  /** The last term is this node's, and has not ended. */
+  #hasTerm = false;
+  /** The state at the last renewal of all positions; null if they are due. */
+  #renewed: { last: number; bytes: number; atMs: number; coversChannels: boolean } | null = null;
+
+  constructor(server: MessageParts) {
+    this.#server = server;
+    this.#subscribers = new ResumingSubscribers(server.pubsub, server.pushes);
+  }
+
+  /** Output of this node waits until the members have the stream. */
+  get #isLeading(): boolean {
+    const { durableReplies, replication } = this.#server;
+    return durableReplies?.isDown === false && replication?.feed.isActive === true;
+  }
+
+  /** With several shards, a message of PUBLISH belongs to none of them. */
+  get #coversChannels(): boolean {
+    return this.#server.ports.cluster?.singleShard?.isOn === true;
+  }
+
+  // ---- at the leader ---------------------------------------------------------------------------------------------
+
+  /** A client's message. Returns the number of its receivers here; null if it gets no number, and the caller has to deliver it. */
+  publish(sharded: boolean, channel: Uint8Array, text: Uint8Array): number | null {
+    if (!this.#isLeading) return null;
+    if (sharded || this.#coversChannels) return this.#number(sharded, 0, channel, text);
+    this.#feed(UNNUMBERED_NOTE, false);
+    return null;
+  }
+
+  /** The same for a message from the cluster bus. */
+  receive(sharded: boolean, channel: Uint8Array, text: Uint8Array): number | null {
+    if (!sharded && !this.#coversChannels) return null;
+    if (this.#known?.copies.take(channel, text)) {
+      const admits = (session: Session): boolean => !this.#subscribers.all.has(session);
+      return this.#server.pubsub.publish(sharded, channel, text, { admits });
+    }
+    // The unit of a paused script may still be withdrawn.
+    if (!this.#isLeading || this.#server.availability.isBusy) return null;
+    return this.#number(sharded, EntryFlag.fromBus, channel, text);
+  }
+
+  /** The reply to a client's message waits until the members have it. */
+  holdReply(session: Session, sharded: boolean): void {
+    if (this.#isLeading && (sharded || this.#coversChannels)) this.#awaitMembers(session);
+  }
+
+  #number(sharded: boolean, flags: number, channel: Uint8Array, text: Uint8Array): number {
+    const isAlone = (flags & EntryFlag.fromBus) !== 0;
+    const { run } = this.#lead(isAlone);
+    const { pubsub, replication } = this.#server;
+    const number = run.last + 1;
+    const offset = replication!.offset;
+    const head = { number, offset, flags: flags | (sharded ? EntryFlag.sharded : 0) };
+    run.add(this.#note.write(head, channel, text));
+    this.#feed(this.#note, isAlone);
+    const receivers = pubsub.publish(sharded, channel, text, this.#subscribers);
+    this.#subscribers.close(number);
+    if (run.addedBytes - (this.#renewed?.bytes ?? 0) >= RENEWAL_BYTES) this.#renewPositions();
+    return receivers;
+  }
+
+  /** Begins a term, unless this node has one. */
+  #lead(isAlone: boolean): Known {
+    if (this.#known !== null && this.#hasTerm) return this.#known;
+    const { id, offset } = this.#server.availability.replicationFacts;
+    const known = this.#known ?? newKnown(0, offset);
+    known.terms = [...known.terms, { name: `${id}-${offset}`, after: known.run.last }].slice(
+      -TERMS_MAX,
+    );
+    this.#known = known;
+    this.#hasTerm = true;
+    this.#feed(this.#numberingNote(), isAlone);
+    this.#renewPositions();
+    return known;
+  }
+
+  #numberingNote(): Arguments {
+    const { run, terms = [] } = this.#known ?? {};
+    return numberingNote({ last: run?.last ?? 0, offset: this.#server.replication!.offset, terms });
+  }
+
+  /** `isAlone`: outside of every unit. A note goes to the replicas whatever a script has chosen by `redis.set_repl`. */
+  #feed(note: Arguments, isAlone: boolean): void {
+    const { propagation, feed } = this.#server;
+    if (isAlone) {
+      feed.send(Sink.replicas, ANY_DATABASE, note);
+      return;
+    }
+    const { sinks } = propagation;
+    propagation.sinks = Sink.all;
+    propagation.add(ANY_DATABASE, note, false, Sink.replicas);
+    propagation.sinks = sinks;
+  }
+
+  #awaitMembers(session: Session): void {
+    const replication = this.#server.replication!;
+    (session.caller ?? session).awaitedOffset = replication.offset + 1;
+    replication.requestAcks();
+  }
+
+  #position(number: number): MessagePosition {
+    return { shard: this.#shardId, term: this.#known!.terms.at(-1)!.name, number };
+  }
+
+  get #shardId(): string {
+    const topology = this.#server.ports.cluster?.topology;
+    return topology?.shardIdOf(topology.self) || '-';
+  }
+
+  #renewPositions(): void {
+    const { last, addedBytes } = this.#known!.run;
+    const coversChannels = this.#coversChannels;
+    const position = this.#position(last);
+    this.#renewed = { last, bytes: addedBytes, atMs: this.#server.nowMs, coversChannels };
+    for (const [session, resumption] of this.#subscribers.all) {
+      if (resumption !== null || session.subscriptionCount === 0) continue;
+      this.#subscribers.sendPosition(session, position, coversChannels);
+    }
+  }
+
+  /** To be called regularly, between commands, and not while a script is paused. */
+  tick(): void {
+    if (this.#subscribers.all.size === 0 || !this.#isLeading) return;
+    if (!this.#hasTerm && ![...this.#subscribers.all.keys()].some(this.#isCovered)) return;
+    const { run } = this.#lead(true);
+    const renewed = this.#renewed;
+    const isDue =
+      renewed === null ||
+      renewed.coversChannels !== this.#coversChannels ||
+      (run.last - renewed.last >= RENEWAL_COUNT &&
+        Math.abs(this.#server.nowMs - renewed.atMs) >= RENEWAL_INTERVAL_MS);
+    if (isDue) this.#renewPositions();
+  }
+
+  /** A replica has begun to follow the stream. It may lack earlier messages, so no subscriber may depend on those. */
+  replicaJoined(): void {
+    this.#server.availability.whenIdle(() => {
+      if (this.#known === null || this.#server.durableReplies === null) return;
+      this.#feed(this.#numberingNote(), true);
+      if (this.#hasTerm && this.#isLeading) this.#renewPositions();
+      else this.#renewed = null;
+    });
+  }
+
+  /** The role has changed, or durable writes have begun or ended. */
+  stateChanged(): void {
+    const { durableReplies, availability, ports } = this.#server;
+    if (!this.#hasTerm || durableReplies !== null) return;
+    this.#hasTerm = false;
+    const { durable, topology } = ports.cluster!;
+    if (durable?.moves.isInMode || topology.isReplica(topology.self)) {
+      this.#closeCovered();
+      return;
+    }
+    this.clear();
+    for (const session of this.#subscribers.all.keys())
+      this.#subscribers.sendPosition(session, null, false);
+    availability.whenIdle(() => this.#feed(this.#numberingNote(), true));
+  }
+
+  /** To be called before shard subscriptions end with their slots. A proxy would take that for a move, and forget its position. */
+  slotsLost(): void {
+    const topology = this.#server.ports.cluster?.topology;
+    if (this.#hasTerm && topology?.isReplica(topology.self)) this.#closeCovered();
+  }
+
+  /** The proxies resume at the successor. */
+  #closeCovered(): void {
+    for (const session of [...this.#subscribers.all.keys()].filter(this.#isCovered)) {
+      session.transport.close();
+    }
+  }
+
+  // ---- subscribers -----------------------------------------------------------------------------------------------
+
+  /** The connection of a proxy asks for numbers. */
+  greet(session: Session, resumption: Resumption | null): void {
+    this.#subscribers.all.set(session, resumption);
+  }
+
+  forget(session: Session): void {
+    this.#subscribers.all.delete(session);
+  }
+
+  /** Whether some messages of a subscriber get numbers. */
+  readonly #isCovered = ({ names, subscriptionCount }: Session): boolean =>
+    this.#coversChannels ? subscriptionCount > 0 : names.shardChannels.count > 0;
+
+  /** The error for a proxy that subscribes at a node which cannot give it a position now; otherwise null. */
+  refusal(session: Session, kind: SubscriptionKind): string | null {
+    const resumption = this.#subscribers.all.get(session);
+    if (resumption === undefined || this.#isLeading) return null;
+    const { availability, ports } = this.#server;
+    const isInMode = ports.cluster?.durable?.moves.isInMode === true;
+    if (resumption === null) {
+      return isInMode && (kind === 'shardChannels' || this.#coversChannels) ? NOT_LEADING : null;
+    }
+    return isInMode || availability.isReplica || availability.isLoading ? NOT_LEADING : null;
+  }
+
+  /** To be called when a command has begun subscriptions. */
+  subscribed(session: Session): void {
+    const subscribers = this.#subscribers;
+    const resumption = subscribers.all.get(session);
+    if (resumption === undefined || session.subscriptionCount < (resumption?.count ?? 0)) return;
+    const hasNumbers = this.#isLeading && (resumption !== null || this.#isCovered(session));
+    const known = hasNumbers ? this.#lead(false) : null;
+    subscribers.all.set(session, null);
+    if (known === null) return;
+    if (resumption === null || this.#resume(session, known, resumption.from)) {
+      subscribers.sendPosition(session, this.#position(known.run.last), this.#coversChannels);
+    } else subscribers.sendGap(session);
+    // A leader that has been replaced must give no position, and declare no gap.
+    this.#awaitMembers(session);
+  }
+
+  /** Returns false if the subscriber may have missed a message. */
+  #resume(session: Session, { run, terms }: Known, from: MessagePosition): boolean {
+    const index = terms.findIndex(({ name }) => name === from.term);
+    // The slots of the subscriptions have moved here.
+    if (index < 0 && from.shard !== this.#shardId) return true;
+    const end = Math.min(run.last, ...terms.slice(index + 1).map(({ after }) => after));
+    if (index < 0 || from.number > end || from.number < run.seenAfter) return false;
+    this.#subscribers.sendPosition(session, this.#position(from.number), this.#coversChannels);
+    return this.#subscribers.replay(session, run, from.number);
+  }
+
+  // ---- at a replica ----------------------------------------------------------------------------------------------
+
+  /** Takes a PING of the primary that has an argument. */
+  readNote(args: Arguments): void {
+    const known = this.#known;
+    const entry = entryOfNote(args);
+    if (entry === null) this.#readNumbering(args);
+    else if (known === null || entry.number !== known.run.last + 1) this.clear();
+    else {
+      known.run.add(entry);
+      const hasCopy = (entry.flags & (EntryFlag.fromBus | EntryFlag.omitted)) === 0;
+      if (hasCopy) known.copies.expect(entry.channel, entry.text);
+    }
+  }
+
+  #readNumbering(args: Arguments): void {
+    const numbering = numberingOfNote(args);
+    if (numbering === null) return;
+    const { last, offset, terms } = numbering;
+    const known = this.#known;
+    const latest = known?.terms.at(-1)?.name;
+    const continues = known?.run.last === last && terms.some(({ name }) => name === latest);
+    if (terms.length === 0) this.clear();
+    else this.#known = { ...(continues ? known : newKnown(last, offset)), terms };
+  }
+
+  /** This replica has gone back to an offset of the stream. */
+  streamRewound(offset: number): void {
+    if (this.#known?.run.rewind(offset) === false) this.clear();
+  }
+
+  /** This node may lack messages of its shard. */
+  clear(): void {
+    this.#known = null;
+    this.#hasTerm = false;
+  }
+}
+
+function newKnown(last: number, offset: number): Known {
+  return { run: new MessageRun(last, offset), copies: new AwaitedCopies(), terms: [] };
+}
