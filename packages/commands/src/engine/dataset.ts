@@ -123,6 +123,7 @@ export class Dataset implements ElementExpiry {
   /** This replica has gone back to `offset` of the stream, over bytes that have changed no key. */
   streamRewound(offset: number): void {
     this.receipts.rewind(offset);
+    this.#server.messages.streamRewound(offset);
   }
 
   // ---- expiry and eviction ---------------------------------------------------------------------------------------

@@ -13,6 +13,7 @@ import type { Ports } from '../ports/ports.ts';
 import type { Availability } from '../services/availability.ts';
 import type { PauseMode } from '../services/blocking/pause.ts';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS } from '../services/blocking/waits.ts';
+import type { NumberedMessages } from '../services/messages/numbered-messages.ts';
 import { databaseAfter } from '../services/named-databases.ts';
 import type { KeyObserver } from '../services/notifications/key-events.ts';
 import type { PubSub } from '../services/notifications/subscriptions.ts';
@@ -66,6 +67,8 @@ export class Processor {
   /** @internal */
   readonly moves: SlotMoves;
   /** @internal */
+  readonly messages: NumberedMessages;
+  /** @internal */
   readonly availability: Availability;
 
   readonly #ports: Ports;
@@ -88,6 +91,7 @@ export class Processor {
     this.stats = server.stats;
     this.dataset = server.dataset;
     this.moves = server.moves;
+    this.messages = server.messages;
     this.availability = server.availability;
     this.#calls = new Calls(server, handlers);
     this.#gate = this.#calls.gate;
@@ -147,6 +151,7 @@ export class Processor {
 
   /** This node no longer serves these slots: sharded subscriptions in them end. */
   dropShardSubscriptions(slots: SlotSet): void {
+    this.messages.slotsLost();
     this.pubsub.dropSlots(slots);
   }
 
@@ -449,6 +454,7 @@ export class Processor {
         localExpiries.sweep();
       if (server.tracking.isActive) server.tracking.flush();
       if (server.callDepth === 0) server.shrinkNames();
+      if (server.callDepth === 0) server.messages.tick();
     }
     server.memory.tick(nowMs);
     this.checkClientMemory(null);

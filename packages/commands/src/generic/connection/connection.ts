@@ -7,6 +7,7 @@ import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.ts';
 import { SYNTAX_ERROR, WRONG_PASS } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
+import { parseResumption, type Resumption } from '../../services/messages/resuming-subscribers.ts';
 import { clientNameError } from '../client/client.ts';
 import { writeModules } from './modules.ts';
 
@@ -16,7 +17,9 @@ export function pingCommand(context: CommandContext, args: Arguments, reply: Rep
     return;
   }
   const { session } = context;
-  if (session.reply.protocol === 2 && session.subscriptionCount > 0) {
+  if (session.isPrimaryLink && args.count === 2) {
+    context.server.messages.readNote(args);
+  } else if (session.reply.protocol === 2 && session.subscriptionCount > 0) {
     // Such a client expects nothing but messages, so the answer looks like one.
     reply.array(2);
     reply.text('pong');
@@ -135,6 +138,7 @@ export function helloCommand(context: CommandContext, args: Arguments, reply: Re
     return;
   }
   if (name !== null) session.name = name;
+  if (options.messages !== undefined) context.server.messages.greet(session, options.messages);
   session.isUpstash = isUpstashName(session.name);
   context.server.clientBudget.count(session);
   if (version === 2 || version === 3) reply.protocol = version;
@@ -146,6 +150,8 @@ interface HelloOptions {
   /** The argument after AUTH; 0: there is none. */
   userAt: number;
   name: string | null;
+  /** MESSAGES, with which a proxy asks for numbered messages. */
+  messages?: Resumption | null;
 }
 
 /** Null: the client has got an error. */
@@ -160,6 +166,8 @@ function helloOptions(context: CommandContext, args: Arguments): HelloOptions | 
     } else if (more >= 1 && isWord(args, i, 'SETNAME')) {
       problem = clientNameError(context, args, ++i);
       if (problem === null) options.name = latin1Of(args, i);
+    } else if (more >= 1 && isWord(args, i, 'MESSAGES')) {
+      options.messages = parseResumption(latin1Of(args, ++i));
     } else problem = `ERR Syntax error in HELLO option '${printedOf(args, i)}'`;
     if (problem === null) continue;
     context.error(problem);
