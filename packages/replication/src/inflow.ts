@@ -18,6 +18,8 @@ export class Inflow {
   bridged: Destination | null = null;
   /** The offset to which this copy has gone back for the present stream; null if it has not. */
   rewoundTo: number | null = null;
+  /** The last continuation has left out bytes of the primary's stream. */
+  hasSkipped = false;
   readonly #context: Context;
   readonly #table: ReplicaTable;
 
@@ -30,10 +32,12 @@ export class Inflow {
   accept({ id, position, resumption }: ContinueReply): boolean {
     const { history, options } = this.#context;
     this.bridged = null;
+    this.hasSkipped = false;
     if (resumption !== null) {
       const fork = position && intactFork(history, position);
       if (position === null || fork === null || resumption.offset < fork.offset) return false;
       if (fork.offset < history.offset) this.rewoundTo = fork.offset;
+      this.hasSkipped = resumption.offset > fork.offset;
       this.#moveTo(fork.offset, fork.db ?? history.db);
       // A former primary may have selected no database in its own history.
       history.db = fork.db ?? history.db;

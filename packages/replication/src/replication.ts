@@ -497,6 +497,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#link.inflow.bridged;
   }
 
+  /** Whether this replica has left out bytes of the stream when it continued last. @internal */
+  get hasSkipped(): boolean {
+    return this.#link.inflow.hasSkipped;
+  }
+
   /** Whether a replica has got further in its synchronization or in the stream since that time. @internal */
   hasReplicaAdvancedSince(sinceMs: Millis): boolean {
     return this.#side.table.hasAdvancedSince(sinceMs);

@@ -318,6 +318,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     if (kind === 'replicaOnline' || kind === 'partialSyncGranted') {
       this.#processor.moves.openSlots.sendAll();
     } else if (kind === 'partialSyncAccepted') this.#processor.moves.openSlots.closeAll();
+    this.#updateMessages(kind);
     if (notice.kind === 'linkDropped' && notice.why === 'retryLater') {
       this.#primaryHistoryId = historyInRefusal(notice.reply);
     }
@@ -328,6 +329,14 @@ export class NodeReplication implements ReplicationPort, Stage {
     // PSYNC FAILOVER promotes a replica without REPLICAOF.
     if (kind === 'promoted') this.#noteInConfig('');
     this.failover.noticed(notice);
+  }
+
+  /** The numbered messages of a member are those of its stream. */
+  #updateMessages(kind: ReplicationNotice['kind']): void {
+    const { messages } = this.#processor;
+    const hasSkipped = kind === 'partialSyncAccepted' && this.#machine.hasSkipped;
+    if (kind === 'replicaOnline' || kind === 'partialSyncGranted') messages.replicaJoined();
+    else if (kind === 'fullSyncStarted' || hasSkipped) messages.clear();
   }
 
   /** A script that is paused has to be over first. */

@@ -366,6 +366,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     for (const session of [...server.processor.clients]) {
       if (server.replication.isReplicaConnection(session)) session.transport.close();
     }
+    server.processor.messages.clear();
     roles.emptyData();
     cluster.copies?.trust();
   }
@@ -494,6 +495,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
         'Durable writes: an operator accepts the loss of what this node lacks',
       );
       if (orphans.length === 0) this.#parts.cluster.copies?.trust();
+      if (orphans.length === 0) this.#parts.server.processor.messages.clear();
     }
     if (orphans.length > 0) for (const one of orphans) machine.giveUp(one, newDataId(this.#parts));
     else if (order === 'off') machine.end();
