@@ -75,6 +75,14 @@ export class Primaries {
     return [...current.map(({ primary }) => primary), ...empty].filter((node) => node.isReachable);
   }
 
+  /** Whether a node has no slots any more, or the table has some of them at its replica. */
+  isReplaced(node: ClusterNode): boolean {
+    const shards = [...this.#cluster.table.shards];
+    const owners = new Set(shards.map(({ primary }) => addressOf(primary)));
+    const shard = shards.find(({ primary }) => addressOf(primary) === addressOf(node));
+    return shard?.replicas.some((one) => owners.has(addressOf(one))) ?? true;
+  }
+
   readonly isEmptyPrimary = (node: ClusterNode): boolean => this.#empty.has(addressOf(node));
 
   /** Notifies the watchers at the end of the turn, if something has changed. */

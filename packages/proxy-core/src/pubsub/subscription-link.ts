@@ -4,13 +4,17 @@ import { encodeCommand, latin1, ProtocolError } from '@slotmesh/resp';
 import { type ClusterNode, RawReplies } from '@slotmesh/router';
 import { type Greeting, needsNoPassword } from '../nodes/greeting.ts';
 import { elementsOf, isString, stringIn } from '../protocol/merge-replies.ts';
-import { encodeTexts } from '../runtime/byte-buffer.ts';
+import { ByteBuffer, encodeTexts } from '../runtime/byte-buffer.ts';
 import { concatBytes } from '../runtime/bytes.ts';
 import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../runtime/host.ts';
 import { type Task, waitFor } from '../runtime/task.ts';
+import { askForNumbers, covers, type MessagePosition, parsePosition } from './message-position.ts';
 import { KIND_LENGTH, keyOf, kindOfKey, PREFIXES, type SubscriptionKind } from './subscription.ts';
 
 const MINUS = 0x2d;
+const PLUS = 0x2b;
+const COLON = 0x3a;
+const ZERO = 0x30;
 const LF = 0x0a;
 const CR = 0x0d;
 const STAR = 0x2a;
@@ -40,6 +44,10 @@ export interface SubscriptionListener {
     start: number,
     end: number,
   ) => void;
+  /** The deliveries of one numbered message, which no other connection brings. */
+  readonly onNumbered: (bytes: Uint8Array) => void;
+  /** The node lacks messages that the client may have missed. */
+  readonly onGap: () => void;
   /** The node has ended the subscription to a shard channel, because its slot has moved. */
   readonly onEnded: (key: string) => void;
   readonly onClosed: (link: SubscriptionLink) => void;
@@ -64,6 +72,10 @@ export class SubscriptionLink implements ConnectionHandler {
   isFailed = false;
   /** Whether the node has executed a command. */
   hasAnswered = false;
+  /** Whether a command has been sent, beside the greeting. */
+  isUsed = false;
+  /** Null unless the node numbers its messages. */
+  position: MessagePosition | null = null;
   /** Which messages of channels and patterns reach the client: published ones, and keyspace events. */
   passesMessages = false;
   passesEvents = false;
@@ -73,6 +85,11 @@ export class SubscriptionLink implements ConnectionHandler {
   readonly #replies: RawReplies = new RawReplies();
   #receivedMs = Number.NEGATIVE_INFINITY;
   #greetingsMissing: number;
+  /** Whether the node has answered the request for numbers, which follows the greeting. */
+  #isGreeted = false;
+  readonly #protocol: 2 | 3;
+  /** The deliveries of a message whose number has not arrived. They count only with it. */
+  #deliveries: ByteBuffer | null = null;
   readonly #requests: Request[] = [];
   /** What waits for the connection to open. Null after that. */
   #unsent: Uint8Array[] | null;
@@ -81,10 +98,12 @@ export class SubscriptionLink implements ConnectionHandler {
     { network, time }: { readonly network: HostNetwork; readonly time: HostTime },
     node: ClusterNode,
     greeting: Greeting,
+    protocol: 2 | 3,
     listener: SubscriptionListener,
   ) {
     this.node = node;
     this.#greetingsMissing = greeting.replyCount;
+    this.#protocol = protocol;
     this.#listener = listener;
     this.#time = time;
     this.#connection = network.connect(node, this);
@@ -100,6 +119,24 @@ export class SubscriptionLink implements ConnectionHandler {
   get silentMs(): number {
     if (!this.isWaiting) return 0;
     return this.#time.monotonicMs() - Math.max(this.#requests[0].sentMs, this.#receivedMs);
+  }
+
+  /** Whether the node numbers the messages of a subscription here. */
+  get hasNumbers(): boolean {
+    const { position } = this;
+    if (position === null) return false;
+    for (const key of this.subscriptions) if (covers(position, key)) return true;
+    return false;
+  }
+
+  /** The first `count` subscriptions get their messages after `from`. Only for a connection that is not used yet. */
+  resume(from: MessagePosition, count: number): void {
+    this.#use(askForNumbers(this.#protocol, from, count));
+  }
+
+  #use(request: Uint8Array): void {
+    this.isUsed = true;
+    this.#write(request);
   }
 
   /** Begins distinct subscriptions of one kind, shard channels in one slot. Returns the error, or null if the node has done it. */
@@ -143,10 +180,15 @@ export class SubscriptionLink implements ConnectionHandler {
 
   #send(commands: Uint8Array, awaited: Request['awaited'], finish: Request['finish']): void {
     if (this.isOpen) {
+      if (!this.isUsed) this.#use(askForNumbers(this.#protocol));
       this.#requests.push({ awaited, error: null, sentMs: this.#time.monotonicMs(), finish });
-      if (this.#unsent === null) this.#connection.write(commands);
-      else this.#unsent.push(commands);
+      this.#write(commands);
     } else finish('LOST the connection is closed');
+  }
+
+  #write(commands: Uint8Array): void {
+    if (this.#unsent !== null) this.#unsent.push(commands);
+    else if (this.isOpen) this.#connection.write(commands);
   }
 
   onOpened(): void {
@@ -170,14 +212,38 @@ export class SubscriptionLink implements ConnectionHandler {
   }
 
   #read(bytes: Uint8Array, start: number, end: number): void {
-    if (bytes[start] === MINUS) this.#refused(decoder.decode(bytes.subarray(start + 1, end - 2)));
+    const type = bytes[start];
+    if (type === COLON && this.#isGreeted) this.#numbered(bytes, start, end);
+    else if (this.#deliveries !== null) this.#deliveries.add(bytes, start, end);
+    // The reply to the request for numbers does not matter: a node that has them sends a position.
+    else if (!this.#isGreeted && this.isUsed && this.#greetingsMissing === 0)
+      this.#isGreeted = true;
+    else if (type === MINUS) this.#refused(decoder.decode(bytes.subarray(start + 1, end - 2)));
     else if (this.#greetingsMissing > 0) this.#greetingsMissing--;
+    else if (type === PLUS) this.#notified(latin1(bytes, start + 1, end - 2).split(' '));
     else {
       const kind = kindOf(bytes, start);
       if (kind.endsWith('message')) this.#listener.onMessage(this, bytes, start, end);
       else if (kind.endsWith('subscribe')) this.#confirmed(kind, bytes.subarray(start, end));
       else if (this.#requests[0]?.awaited === null) this.#pingAnswered();
     }
+  }
+
+  /** The deliveries of a numbered message stand between 0 and its number. */
+  #numbered(bytes: Uint8Array, start: number, end: number): void {
+    let number = 0;
+    for (let at = start + 1; at < end - 2; at++) number = number * 10 + bytes[at] - ZERO;
+    const deliveries = this.#deliveries;
+    this.#deliveries = number === 0 ? new ByteBuffer() : null;
+    if (deliveries === null) return;
+    if (this.position !== null) this.position.number = number;
+    this.#listener.onNumbered(deliveries.view());
+  }
+
+  #notified([word, ...rest]: readonly string[]): void {
+    if (word === 'position') this.position = parsePosition(rest);
+    else if (word === 'gap') this.#listener.onGap();
+    else if (this.#requests[0]?.awaited === null) this.#pingAnswered();
   }
 
   #refused(error: string): void {

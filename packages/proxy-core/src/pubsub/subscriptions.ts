@@ -7,6 +7,8 @@
 // broke, a slot that moved. What is missing is then subscribed again, on the nodes that are right now. A subscription on another node ends
 // after that, so nothing is lost.
 //
+// A durable shard numbers its messages. There the old connection ends first, and the new one resumes after the last number.
+//
 // Only subscriptions that are in doubt are compared, so a change costs what it touches. A regular check looks at their groups alone.
 
 import type { ClusterNode } from '@slotmesh/router';
@@ -19,6 +21,7 @@ import { ByteBuffer } from '../runtime/byte-buffer.ts';
 import type { ClientMemory } from '../runtime/client-memory.ts';
 import type { Connection, Timer } from '../runtime/host.ts';
 import { all, delay, startTask, type Task, waitFor } from '../runtime/task.ts';
+import { GAP, Interruptions } from './interruptions.ts';
 import { kindOfMessage } from './key-events.ts';
 import { firstError, LinkChanges } from './link-changes.ts';
 import { RepeatedMessages } from './repeated-messages.ts';
@@ -43,6 +46,8 @@ const TEMPORARY = /^(LOST|MOVED|CLUSTERDOWN|LOADING|MASTERDOWN|TRYAGAIN|BUSY) /;
 /** What one connection should do. */
 interface Duty {
   readonly link: SubscriptionLink;
+  /** Subscriptions that were interrupted. They begin before the others. */
+  readonly resumed: string[];
   readonly begun: LinkChanges;
   readonly ended: LinkChanges;
   /** Whether a subscription that ends here is still wanted. */
@@ -76,6 +81,7 @@ export class Subscriptions implements PrimariesWatcher {
   /** Messages wait while a command is being executed, because its reply comes first. */
   #delayed: ByteBuffer | null = null;
   readonly #repeated: RepeatedMessages;
+  readonly #interruptions: Interruptions = new Interruptions();
   /** The callbacks of the adjustments that are asked for. The first one is running: there is only one at a time. */
   readonly #adjustments: ((error: string | null) => void)[] = [];
   #checks: Timer | undefined;
@@ -96,6 +102,7 @@ export class Subscriptions implements PrimariesWatcher {
 
   delete(key: string): void {
     if (this.wanted.delete(key)) this.#doubts.add(key);
+    this.#interruptions.delete(key);
   }
 
   /**
@@ -179,6 +186,7 @@ export class Subscriptions implements PrimariesWatcher {
   *#adjustUntilDone(): Task<string | null> {
     const { cluster } = this.#subscriber.proxy;
     while (!this.#isClosed) {
+      this.#leaveReplaced();
       const plan = this.#plan();
       if (plan === null && cluster.obstacleOf(null)?.isLasting) return cluster.noNodeError;
       const error = plan === null ? cluster.noNodeError : yield* this.#settleDoubts(plan);
@@ -191,6 +199,15 @@ export class Subscriptions implements PrimariesWatcher {
       yield* delay(RETRY_DELAY_MS + Math.floor(this.#doubts.size / DOUBTS_PER_MS));
     }
     return null;
+  }
+
+  /** A replaced leader may be frozen, or may not know yet. The position of its connection must be final before the successor gets it. */
+  #leaveReplaced(): void {
+    const { primaries } = this.#subscriber.proxy.cluster;
+    for (const link of [...this.#links.values()]) {
+      if (link.position !== null && primaries.isReplaced(link.node) && link.hasNumbers)
+        link.close();
+    }
   }
 
   /** Carries out the plan for the present doubts. After an error they remain. */
@@ -217,7 +234,7 @@ export class Subscriptions implements PrimariesWatcher {
       link.passesEvents ||= passesEvents;
     }
     if (isMove) this.#repeated.beginMove();
-    const beginning = plan.map(({ link, begun }) => begun.run((keys) => link.subscribe(keys)));
+    const beginning = plan.map((duty) => this.#begin(duty));
     const error = firstError(yield* all(beginning));
     if (error !== null) {
       this.#repeated.moveFailed();
@@ -233,6 +250,12 @@ export class Subscriptions implements PrimariesWatcher {
     const used = plan.map(({ link }) => link).filter((link) => link.subscriptions.size > 0);
     startTask(this.#subscriber.proxy.cluster.turn, this.#repeated.endMove(used));
     return firstError(errors);
+  }
+
+  *#begin({ link, resumed, begun }: Duty): Task<string | null> {
+    const error = resumed.length > 0 ? yield* this.#interruptions.resume(link, resumed) : null;
+    if (error === GAP) this.#subscriber.connection.destroy();
+    return error ?? (yield* begun.run((keys) => link.subscribe(keys)));
   }
 
   /** What each connection has to change. Null if the node for a subscription is not known. */
@@ -252,7 +275,8 @@ export class Subscriptions implements PrimariesWatcher {
       const known = byGroup.get(id);
       if (known !== undefined) return known;
       const node = id >= 0 ? table.shardOf(id)?.primary : primaries.hub;
-      if (!node) return null;
+      // The table has a failover for some slots only. Interrupted subscriptions have to resume together.
+      if (!node || (!this.#interruptions.isEmpty && primaries.isReplaced(node))) return null;
       const duty = dutyOf(this.#linkTo(node));
       duty.passesMessages ||= id < 0;
       const reachable = id === ON_ALL_PRIMARIES ? primaries.reachable : [];
@@ -272,7 +296,9 @@ export class Subscriptions implements PrimariesWatcher {
       const id = groupOf(key);
       const duties = groups.get(id)?.keys.has(key) ? dutiesOf(id) : [];
       if (duties === null) return null;
-      for (const duty of plan.values()) assign(duty, key, id, duties);
+      const resuming = this.#interruptions.has(key) ? duties[0] : undefined;
+      resuming?.resumed.push(key);
+      for (const duty of plan.values()) if (duty !== resuming) assign(duty, key, id, duties);
     }
     return [...plan.values()];
   }
@@ -287,8 +313,9 @@ export class Subscriptions implements PrimariesWatcher {
   #linkTo(node: ClusterNode): SubscriptionLink {
     let link = this.#links.get(addressOf(node));
     if (link === undefined) {
-      const { cluster } = this.#subscriber.proxy;
-      link = new SubscriptionLink(cluster, node, this.#subscriber.access.greeting, this.#listener);
+      const { proxy, access } = this.#subscriber;
+      const { cluster } = proxy;
+      link = new SubscriptionLink(cluster, node, access.greeting, access.protocol, this.#listener);
       this.#links.set(addressOf(node), link);
       this.#checks ??= repeat(cluster.time, CHECK_INTERVAL_MS, () => this.#check());
     }
@@ -301,6 +328,12 @@ export class Subscriptions implements PrimariesWatcher {
     for (const link of [...this.#links.values()]) if (link.subscriptions.size === 0) link.close();
   }
 
+  #pass(bytes: Uint8Array, start: number, end: number): void {
+    if (this.#delayed === null) this.#subscriber.push(bytes, start, end);
+    else if (this.#delayed.length <= UNREAD_MESSAGES_MAX) this.#delayed.add(bytes, start, end);
+    else this.#subscriber.connection.destroy();
+  }
+
   readonly #listener: SubscriptionListener = {
     onMessage: (link, bytes, start, end) => {
       if (this.needsAllPrimaries || link.passesEvents) {
@@ -308,10 +341,12 @@ export class Subscriptions implements PrimariesWatcher {
         if (kind === 'event' ? !link.passesEvents : kind === 'message' && !link.passesMessages)
           return;
       }
-      if (this.#repeated.isRepeated(link, bytes, start, end)) return;
-      if (this.#delayed === null) this.#subscriber.push(bytes, start, end);
-      else if (this.#delayed.length <= UNREAD_MESSAGES_MAX) this.#delayed.add(bytes, start, end);
-      else this.#subscriber.connection.destroy();
+      if (!this.#repeated.isRepeated(link, bytes, start, end)) this.#pass(bytes, start, end);
+    },
+    onNumbered: (bytes) => this.#pass(bytes, 0, bytes.length),
+    onGap: () => {
+      this.close();
+      this.#subscriber.connection.destroy();
     },
     onEnded: (key) => {
       this.#doubts.add(key);
@@ -323,6 +358,7 @@ export class Subscriptions implements PrimariesWatcher {
       if (link.isFailed && !link.hasAnswered) link.node.isReachable = false;
       if (link.subscriptions.size === 0 || this.#isClosed) return;
       for (const key of link.subscriptions) this.#doubts.add(key);
+      this.#interruptions.add(link, this.wanted.has);
       this.#restore();
     },
   };
@@ -345,7 +381,15 @@ export class Subscriptions implements PrimariesWatcher {
 
 function newDuty(link: SubscriptionLink): Duty {
   const [begun, ended] = [new LinkChanges(), new LinkChanges()];
-  return { link, begun, ended, isLeft: false, passesMessages: false, passesEvents: false };
+  return {
+    link,
+    resumed: [],
+    begun,
+    ended,
+    isLeft: false,
+    passesMessages: false,
+    passesEvents: false,
+  };
 }
 
 /** Notes what a connection has to do about one subscription, which belongs on the connections of `duties`. */

@@ -56,6 +56,8 @@ export class WantedSubscriptions {
     for (const { keys } of this.groups.values()) yield* keys;
   }
 
+  readonly has = (key: string): boolean => this.groups.get(groupOf(key))?.keys.has(key) === true;
+
   /** Returns whether it is new. The caller has made sure that it fits into the budget. */
   add(key: string): boolean {
     const id = groupOf(key);

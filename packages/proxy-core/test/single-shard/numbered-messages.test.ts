@@ -1,0 +1,479 @@
+// A subscriber of the proxy gets each acknowledged message of a durable shard once and in order, or is disconnected.
+
+import { keySlot } from '@slotmesh/crc16-slots';
+import { describe, expect, it } from 'vitest';
+import { CACHE, DurableScene, heard, Publisher, STORE } from '../support/durable-messages.ts';
+import type { VirtualClient } from '../support/virtual-proxy.ts';
+
+const MIB = 1024 * 1024;
+
+/** Each replaces the leader, and brings it back as a replica. */
+const FAULTS: Record<string, (scene: DurableScene, leader: number) => void> = {
+  'a kill': (scene, leader) => {
+    scene.cluster.nodes[leader].kill();
+    scene.leader(2);
+    scene.cluster.advance(300);
+    scene.cluster.nodes[leader].start();
+  },
+  'a freeze': (scene, leader) => {
+    scene.cluster.nodes[leader].pause();
+    scene.leader(2);
+    scene.cluster.advance(1500);
+    scene.cluster.nodes[leader].resume();
+    scene.until(() => scene.status(leader, 'role') === 'member');
+  },
+  'a shutdown': (scene, leader) => {
+    scene.direct(leader).send('SHUTDOWN', 'FAILOVER');
+    scene.until(() => !scene.cluster.nodes[leader].isRunning);
+    scene.leader(2);
+    scene.cluster.nodes[leader].start();
+  },
+  'a manual failover': (scene, leader) => {
+    const successor = scene.shard.find((node) => node !== leader) as number;
+    expect(scene.cluster.call(successor, 'CLUSTER', 'FAILOVER')).toBe('OK');
+    scene.until(() => scene.status(successor, 'role') === 'leader');
+  },
+};
+
+const SCRIPT = "redis.set_repl(redis.REPL_NONE) return redis.call('PUBLISH', 'b', ARGV[1])";
+const WAYS: Record<string, (text: string) => string[][]> = {
+  PUBLISH: (text) => [['PUBLISH', 'b', text]],
+  'a script': (text) => [['EVAL', SCRIPT, '0', text]],
+  'a transaction': (text) => [['MULTI'], ['INCR', 'n'], ['PUBLISH', 'b', text], ['EXEC']],
+};
+
+function failOver(scene: DurableScene, fault: string, count = 1): void {
+  for (let i = 0; i < count; i++) {
+    scene.cluster.advance(501 + i);
+    FAULTS[fault](scene, scene.leader());
+    scene.leader();
+  }
+  scene.cluster.advance(500);
+}
+
+function directPublisher(scene: DurableScene, commands = WAYS.PUBLISH): Publisher {
+  const connect = (): VirtualClient | null => {
+    const leader = scene.shard.find((node) => scene.status(node, 'role') === 'leader');
+    return leader === undefined ? null : scene.direct(leader);
+  };
+  return new Publisher(scene, connect, commands);
+}
+
+function finish(scene: DurableScene, publisher: Publisher, ...subscribers: VirtualClient[]): void {
+  publisher.stop();
+  scene.cluster.advance(5000);
+  for (const subscriber of subscribers) publisher.expectHeardBy(subscriber);
+}
+
+/** Replaces the leader and runs `meanwhile` at the successor, before the proxy notices. */
+function behindProxy(scene: DurableScene, meanwhile: (successor: number) => void): void {
+  const leader = scene.leader();
+  const resume = scene.pauseProxy();
+  scene.cluster.nodes[leader].kill();
+  meanwhile(scene.leader(2));
+  resume();
+}
+
+describe.each(Object.keys(FAULTS))('through %s', (fault) => {
+  it.each([
+    ['store', STORE],
+    ['cache', CACHE],
+  ])('a %s delivers what is published through the proxy', (_, directives) => {
+    const scene = new DurableScene({ directives });
+    const subscribers = [
+      scene.subscriber('SUBSCRIBE b'),
+      scene.subscriber('HELLO 3', 'PSUBSCRIBE b*'),
+      scene.subscriber('PSUBSCRIBE *'),
+    ];
+    const publisher = new Publisher(scene, () => scene.connect(), WAYS.PUBLISH);
+    failOver(scene, fault, 2);
+    finish(scene, publisher, ...subscribers);
+  });
+
+  it.each(Object.keys(WAYS))('a direct client publishes by %s', (way) => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const publisher = directPublisher(scene, WAYS[way]);
+    failOver(scene, fault);
+    finish(scene, publisher, subscriber);
+  });
+
+  it('SPUBLISH holds with several shards', () => {
+    const scene = new DurableScene({ primaries: 3 });
+    const subscriber = scene.subscriber(
+      'SSUBSCRIBE b',
+      'SSUBSCRIBE f',
+      'SSUBSCRIBE a',
+      'SUBSCRIBE c',
+    );
+    const publisher = new Publisher(
+      scene,
+      () => scene.connect(),
+      (text) => [['SPUBLISH', Number(text) % 2 === 0 ? 'b' : '{b}2', text]],
+    );
+    subscriber.call('SSUBSCRIBE', '{b}2');
+    failOver(scene, fault);
+    finish(scene, publisher, subscriber);
+  });
+
+  it('a direct subscriber of a replica gets no message twice', () => {
+    const scene = new DurableScene();
+    const direct = scene.shard.slice(1).map((node) => scene.direct(node));
+    for (const client of direct) client.call('SUBSCRIBE', 'b');
+    const publisher = directPublisher(scene);
+    failOver(scene, fault);
+    finish(scene, publisher);
+    for (const texts of direct.map(heard)) {
+      expect(texts.length).toBeGreaterThan(100);
+      expect(new Set(texts).size).toBe(texts.length);
+    }
+  });
+
+  it('an idle subscriber stays, while other channels are busy', () => {
+    const scene = new DurableScene();
+    const subscribers = [scene.subscriber('SUBSCRIBE idle'), scene.subscriber('PSUBSCRIBE i*')];
+    const publisher = directPublisher(scene);
+    failOver(scene, fault, 5);
+    finish(scene, publisher);
+    expect(scene.connect().call('PUBLISH', 'idle', 'first')).toBe(2);
+    scene.cluster.advance(100);
+    expect(subscribers.map(heard)).toEqual([['first'], ['first']]);
+  });
+});
+
+describe('a subscriber that resumes', () => {
+  it('gets equal messages, and one for each subscription that matches', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b', 'PSUBSCRIBE b*', 'PSUBSCRIBE ?');
+    behindProxy(scene, (successor) => {
+      for (const text of ['x', 'x', 'y']) scene.cluster.call(successor, 'PUBLISH', 'b', text);
+      scene.cluster.call(successor, 'SPUBLISH', 'b', 'sharded');
+    });
+    expect(heard(subscriber).join('')).toBe('xxxxxxyyy');
+  });
+
+  it('gets nothing from before its subscription, and nothing after its end', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE a', 'SUBSCRIBE gone');
+    scene.cluster.call(0, 'PUBLISH', 'b', 'before');
+    subscriber.call('SUBSCRIBE', 'b');
+    behindProxy(scene, (successor) => {
+      subscriber.send('SUBSCRIBE', 'late');
+      for (const name of ['late', 'b', 'a']) scene.cluster.call(successor, 'PUBLISH', name, name);
+    });
+    subscriber.send('UNSUBSCRIBE', 'gone');
+    scene.cluster.advance(100);
+    for (const name of ['gone', 'late']) scene.connect().call('PUBLISH', name, `${name} again`);
+    scene.cluster.advance(100);
+    expect(heard(subscriber)).toEqual(['b', 'a', 'late again']);
+  });
+
+  it('keeps the order among more channels than one command subscribes to', () => {
+    const scene = new DurableScene();
+    const names = Array.from({ length: 3000 }, (_, i) => `c${i}`);
+    const subscriber = scene.subscriber(`SUBSCRIBE ${names.join(' ')}`);
+    const publisher = directPublisher(scene, (text) => [
+      ['PUBLISH', names[(Number(text) * 1031) % names.length], text],
+    ]);
+    failOver(scene, 'a kill');
+    finish(scene, publisher, subscriber);
+  });
+
+  it('needs only the right to subscribe', () => {
+    const scene = new DurableScene({ settings: { passLogin: true } });
+    for (const node of scene.shard) {
+      scene.cluster.call(node, ...'ACL SETUSER few on >word &b +subscribe'.split(' '));
+    }
+    const subscriber = scene.subscriber('AUTH few word', 'SUBSCRIBE b');
+    behindProxy(scene, (successor) => {
+      for (const name of ['secret', 'b']) scene.cluster.call(successor, 'PUBLISH', name, name);
+    });
+    expect(heard(subscriber)).toEqual(['b']);
+  });
+
+  it('loses nothing when only its connection breaks', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const publisher = directPublisher(scene);
+    for (let i = 0; i < 20; i++) {
+      scene.cluster.advance(200 + i);
+      expect(scene.cluster.call(0, 'CLIENT', 'KILL', 'TYPE', 'pubsub')).toBe(1);
+    }
+    finish(scene, publisher, subscriber);
+  });
+
+  it('gets a message that a client has published at a replica', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    scene.cluster.call(1, 'PUBLISH', 'b', 'x');
+    scene.cluster.advance(100);
+    behindProxy(scene, (successor) => {
+      scene.cluster.call(successor === 1 ? 2 : 1, 'PUBLISH', 'b', 'x');
+      scene.cluster.advance(100);
+    });
+    expect(heard(subscriber)).toEqual(['x', 'x']);
+  });
+});
+
+it.each(['a kill', 'a freeze'])(
+  'a client that subscribes during %s misses nothing after the reply',
+  (fault) => {
+    const scene = new DurableScene();
+    const publisher = directPublisher(scene);
+    const subscribers = Array.from({ length: 30 }, () => scene.connect());
+    for (const [i, subscriber] of subscribers.entries()) {
+      scene.cluster.time.after(495 + i * i * 4, () => subscriber.send('SUBSCRIBE', 'b'));
+    }
+    failOver(scene, fault);
+    scene.cluster.advance(4000);
+    finish(scene, publisher);
+    for (const subscriber of subscribers) {
+      const numbers = heard(subscriber).map(Number);
+      const due = publisher.acknowledged.filter((number) => number >= numbers[0]);
+      expect(due.length).toBeGreaterThan(50);
+      expect(numbers.filter((number) => due.includes(number))).toEqual(due);
+    }
+  },
+);
+
+it('no subscriber and no publisher hears of a message before the members have it', () => {
+  const scene = new DurableScene();
+  const [subscriber, direct, publisher] = [
+    scene.subscriber('SUBSCRIBE b'),
+    scene.direct(0),
+    scene.direct(0),
+  ];
+  direct.call('SUBSCRIBE', 'b');
+  scene.cluster.nodes[1].pause();
+  publisher.send('PUBLISH', 'b', 'x');
+  scene.cluster.advance(500);
+  expect([heard(subscriber), heard(direct), publisher.received]).toEqual([[], [], []]);
+  scene.cluster.nodes[1].resume();
+  scene.cluster.advance(100);
+  expect([heard(subscriber), heard(direct), publisher.received]).toEqual([['x'], ['x'], [2]]);
+});
+
+describe('a gap', () => {
+  const flood = (scene: DurableScene, node: number): void => {
+    for (let i = 0; i < 18; i++) scene.cluster.call(node, 'PUBLISH', 'b', new Uint8Array(MIB));
+  };
+  const LINES = ['SUBSCRIBE b', 'PSUBSCRIBE b*', 'SUBSCRIBE idle'];
+
+  it.each([
+    ['more messages than the members keep', flood],
+    [
+      'a message that is too large to keep',
+      (scene: DurableScene, node: number) =>
+        scene.cluster.call(node, 'PUBLISH', 'b', new Uint8Array(5 * MIB)),
+    ],
+  ])('of %s disconnects only those who may have missed one', (_, publish) => {
+    const scene = new DurableScene({ directives: CACHE });
+    const subscribers = LINES.map((line) => scene.subscriber(line));
+    behindProxy(scene, (successor) => publish(scene, successor));
+    expect(subscribers.map(({ isClosed }) => isClosed)).toEqual([true, true, false]);
+  });
+
+  it('does not come from a flood before the failover', () => {
+    const scene = new DurableScene({ directives: CACHE });
+    const subscriber = scene.subscriber('PSUBSCRIBE i*');
+    flood(scene, 0);
+    scene.cluster.advance(100);
+    behindProxy(scene, (successor) => scene.cluster.call(successor, 'PUBLISH', 'idle', 'x'));
+    expect(heard(subscriber)).toEqual(['x']);
+  });
+
+  it.each([
+    ['store', STORE],
+    ['cache', CACHE],
+  ])('follows when all members of a %s restart at once', (_, directives) => {
+    const scene = new DurableScene({
+      directives: { ...directives, 'slotmesh-disposable': directives === CACHE ? 'yes' : 'no' },
+    });
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    for (const node of scene.cluster.nodes) node.kill();
+    for (const node of scene.cluster.nodes) node.start();
+    scene.leader();
+    scene.cluster.advance(5000);
+    expect(subscriber.isClosed).toBe(true);
+    expect(scene.connect().call('SUBSCRIBE', 'b')).toEqual(['subscribe', 'b', 1]);
+  });
+
+  it.each([
+    ['follows if a snapshot has', CACHE, [true, []]],
+    ['does not follow if the backlog has', STORE, [false, ['missed']]],
+  ])('%s filled the successor since the position', (_, directives, expected) => {
+    const scene = new DurableScene({ directives });
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const resume = scene.pauseProxy();
+    scene.cluster.call(0, 'CLIENT', 'KILL', 'TYPE', 'pubsub');
+    scene.cluster.call(0, 'PUBLISH', 'b', 'missed');
+    for (const node of [1, 2]) {
+      scene.cluster.nodes[node].kill();
+      scene.leader(2);
+      scene.cluster.nodes[node].start();
+      scene.leader();
+    }
+    scene.cluster.nodes[0].kill();
+    scene.leader(2);
+    resume();
+    expect([subscriber.isClosed, heard(subscriber)]).toEqual(expected);
+  });
+
+  it('follows when the missed messages exceed the output limit of the node', () => {
+    const scene = new DurableScene({
+      directives: { 'client-output-buffer-limit': 'pubsub 100kb 0 0' },
+    });
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    behindProxy(scene, (successor) =>
+      scene.cluster.call(successor, 'PUBLISH', 'b', new Uint8Array(3 * MIB)),
+    );
+    expect([subscriber.isClosed, heard(subscriber).length]).toEqual([true, 0]);
+  });
+});
+
+describe('the stream', () => {
+  it('lets a leader with unconfirmed messages go back, without a snapshot, and lead again', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const { cluster } = scene;
+    cluster.call(0, 'PUBLISH', 'b', 'first');
+    cluster.advance(100);
+    const resume = scene.pauseProxy();
+    for (const node of [1, 2]) cluster.setCut(0, node, true);
+    for (const text of ['lost 1', 'lost 2']) scene.direct(0).send('PUBLISH', 'b', text);
+    const successor = scene.leader(2);
+    for (const text of ['second', 'third']) cluster.call(successor, 'PUBLISH', 'b', text);
+    cluster.mendCuts();
+    scene.until(() => scene.status(0, 'role') === 'member');
+    expect(scene.info(successor, 'sync_full:')).toBe(0);
+    scene.until(() => cluster.call(0, 'CLUSTER', 'FAILOVER') === 'OK');
+    scene.until(() => scene.status(0, 'role') === 'leader');
+    resume();
+    expect(heard(subscriber)).toEqual(['first', 'second', 'third']);
+  });
+
+  it('lets a replica skip messages that have left the backlog, and lead afterwards', () => {
+    const scene = new DurableScene({ directives: { ...STORE, 'repl-backlog-size': '16kb' } });
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const { cluster } = scene;
+    const fullSyncs = scene.info(0, 'sync_full:');
+    cluster.nodes[1].kill();
+    scene.leader(2);
+    for (let i = 0; i < 20; i++) cluster.call(0, 'PUBLISH', 'other', new Uint8Array(50_000));
+    cluster.nodes[1].start();
+    scene.leader();
+    expect(scene.info(0, 'sync_full:')).toBe(fullSyncs);
+    const publisher = directPublisher(scene);
+    failOver(scene, 'a manual failover');
+    expect(scene.leader()).toBe(1);
+    finish(scene, publisher, subscriber);
+  });
+
+  it('has messages as PING, which changes nothing at an older replica, and is no write', () => {
+    const scene = new DurableScene();
+    const { cluster } = scene;
+    const monitor = scene.direct(1);
+    monitor.call('MONITOR');
+    const lastWrites = () =>
+      cluster.nodes.map(({ server }) => server.replication.machine.position.lastWrite);
+    const before = lastWrites();
+    const publisher = directPublisher(scene);
+    cluster.advance(500);
+    expect(publisher.acknowledged.length).toBeGreaterThan(50);
+    expect(lastWrites()).toEqual(before);
+    const notes = monitor.received.filter((line) => String(line).includes('slotmesh-'));
+    const names = notes.map((line) => /"(\w+)"/.exec(String(line))?.[1].toUpperCase());
+    expect(new Set(names)).toEqual(new Set(['PING']));
+  });
+
+  it.each(['a direct client', 'the proxy'])(
+    'needs no more fsyncs for messages of %s than for reads',
+    (way) => {
+      const syncsFor = (command: string[]): number => {
+        const scene = new DurableScene();
+        const connect = () => (way === 'the proxy' ? scene.connect() : scene.direct(0));
+        const publisher = new Publisher(scene, connect, () => [command]);
+        scene.cluster.advance(500);
+        let count = 0;
+        for (const { disk } of scene.cluster.nodes) {
+          disk.intercept = ({ step }, proceed) => {
+            count += Number(step === 'sync');
+            proceed();
+          };
+        }
+        scene.cluster.advance(3000);
+        expect(publisher.acknowledged.length).toBeGreaterThan(500);
+        return count;
+      };
+      expect(syncsFor(['PUBLISH', 'b', 'x'])).toBeLessThanOrEqual(syncsFor(['GET', 'b']));
+    },
+  );
+});
+
+describe('without numbers', () => {
+  it('a subscriber stays when durable writes end, and through a failover after that', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const publisher = new Publisher(scene, () => scene.connect(), WAYS.PUBLISH);
+    scene.cluster.advance(500);
+    expect(scene.cluster.call(0, 'CLUSTER', 'DURABLE', 'OFF')).toBe('OK');
+    scene.cluster.advance(2000);
+    expect(scene.cluster.call(1, 'CLUSTER', 'FAILOVER')).toBe('OK');
+    scene.cluster.advance(5000);
+    finish(scene, publisher, subscriber);
+  });
+
+  it('a subscriber gets them when durable writes begin', () => {
+    const scene = new DurableScene();
+    expect(scene.cluster.call(0, 'CLUSTER', 'DURABLE', 'OFF')).toBe('OK');
+    scene.cluster.advance(2000);
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    expect(scene.cluster.call(0, 'CLUSTER', 'DURABLE', 'ON')).toBe('OK');
+    scene.cluster.advance(2000);
+    behindProxy(scene, (successor) => scene.cluster.call(successor, 'PUBLISH', 'b', 'x'));
+    expect(heard(subscriber)).toEqual(['x']);
+  });
+
+  it('a subscriber follows to a successor that refuses the request, as older nodes do', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const { network } = scene.cluster;
+    const sendBytes = network.sendBytes.bind(network);
+    network.sendBytes = (to, bytes) => {
+      const text = Buffer.from(bytes).toString('latin1').replace('MESSAGES', 'UNKNOWN!');
+      sendBytes(to, Buffer.from(text, 'latin1'));
+    };
+    behindProxy(scene, () => undefined);
+    expect(scene.info(scene.leader(2), 'errorstat_ERR:count=')).toBe(1);
+    expect(scene.connect().call('PUBLISH', 'b', 'x')).toBe(1);
+    scene.cluster.advance(100);
+    expect(heard(subscriber)).toEqual(['x']);
+  });
+
+  it('key events continue at the successor', () => {
+    const scene = new DurableScene({ directives: { ...STORE, 'notify-keyspace-events': 'E$' } });
+    const subscriber = scene.subscriber('SUBSCRIBE __keyevent@0__:set');
+    for (const key of ['x', 'y']) {
+      scene.connect().call('SET', key, '1');
+      failOver(scene, 'a kill');
+    }
+    expect(heard(subscriber)).toEqual(['x', 'y']);
+  });
+
+  it('a shard channel follows its slot, and has numbers there', () => {
+    const scene = new DurableScene({ primaries: 3 });
+    const { cluster } = scene;
+    const subscriber = scene.subscriber('SSUBSCRIBE a', 'SSUBSCRIBE b');
+    const slot = String(keySlot(new TextEncoder().encode('a')));
+    const target = cluster.call(0, 'CLUSTER', 'MYID') as Uint8Array;
+    expect(
+      cluster.call(2, 'CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', slot, slot, 'NODE', target),
+    ).toBe('OK');
+    cluster.advance(3000);
+    expect(scene.ownerOf('a')).toBe(0);
+    behindProxy(scene, (successor) => {
+      for (const name of ['a', 'b']) cluster.call(successor, 'SPUBLISH', name, name);
+    });
+    expect(heard(subscriber)).toEqual(['a', 'b']);
+  });
+});
