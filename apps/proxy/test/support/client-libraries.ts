@@ -23,11 +23,16 @@ const asIoredis = (client: unknown): Promise<LibraryClient> => fromIoredis(clien
 const asNodeRedis = (client: unknown): Promise<LibraryClient> =>
   fromNodeRedis(client as RedisClientType);
 
+const HOST = '127.0.0.1';
+
 export const clientLibraries: readonly ClientLibrary[] = [
-  { name: 'ioredis 6 (RESP3)', connect: (port) => asIoredis(new Redis(port)) },
-  { name: 'ioredis 6 with RESP2', connect: (port) => asIoredis(new Redis({ port, protocol: 2 })) },
-  { name: 'ioredis 5 (RESP2)', connect: (port) => asIoredis(new Redis5(port)) },
-  { name: 'iovalkey (RESP2)', connect: (port) => asIoredis(new Valkey(port)) },
+  { name: 'ioredis 6 (RESP3)', connect: (port) => asIoredis(new Redis(port, HOST)) },
+  {
+    name: 'ioredis 6 with RESP2',
+    connect: (port) => asIoredis(new Redis({ host: HOST, port, protocol: 2 })),
+  },
+  { name: 'ioredis 5 (RESP2)', connect: (port) => asIoredis(new Redis5(port, HOST)) },
+  { name: 'iovalkey (RESP2)', connect: (port) => asIoredis(new Valkey(port, HOST)) },
   {
     name: 'node-redis 6 (RESP3)',
     connect: (port) => asNodeRedis(createClient({ url: url(port) })),

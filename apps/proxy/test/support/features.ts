@@ -42,6 +42,11 @@ export function isUnknownOutcome(error: unknown): boolean {
   return (error as Error).message === UNKNOWN_OUTCOME;
 }
 
+/** How node-redis reports a connection that the server has closed. */
+function isDisconnection(error: unknown): boolean {
+  return (error as Error | undefined)?.message === 'Socket closed unexpectedly';
+}
+
 /** A read can be repeated, so it must not fail whatever happens to the nodes. */
 async function read<T>(reply: Promise<T>): Promise<T> {
   try {
@@ -247,15 +252,20 @@ const blocking: Feature = {
       const key = scene.uniqueName(0);
       const popped = client.pop(key);
       popped.catch(() => undefined);
+      // In a failover the value may not arrive, or a lost pop may take it. The client is then disconnected, and ioredis pops again.
+      const pushAgain = () => other.push(key, 'value').catch(() => undefined);
+      const mayLose = scene.trouble === 'a primary fails';
+      const timer = mayLose ? setInterval(pushAgain, MESSAGE_TIMEOUT_MS) : undefined;
       try {
         await other.push(key, 'value');
+        expect(await popped).toBe('value');
       } catch (error) {
-        // The value may not have arrived, and `popped` waits for one.
-        await other.push(key, 'value');
-        await popped;
-        throw error;
+        await popped.catch(() => undefined);
+        throw mayLose && isDisconnection(error) ? new Error(UNKNOWN_OUTCOME) : error;
+      } finally {
+        clearInterval(timer);
+        if (mayLose && isDisconnection(client.errors.at(-1))) client.errors.pop();
       }
-      expect(await popped).toBe('value');
     };
   },
 };
