@@ -8,7 +8,7 @@ export interface RestOptions {
   readonly readOnlyToken?: string;
   /** The origins whose web pages are served, such as `https://app.example`, or `*`. Default: none. */
   readonly origins?: readonly string[];
-  /** If given, commands that a proxy has lost with their node are sent once more, and this gets their number. */
+  /** If given, commands that a proxy has lost with their node are sent once more, so they may run twice. This gets their number. */
   readonly onRepeat?: ((commandCount: number) => void) | undefined;
   /** For ACL RESTTOKEN, which is refused without it. */
   readonly userTokens?: UserTokens;

@@ -36,7 +36,7 @@ export async function startRest(
     );
   const rest = new RestServer({
     ...optionsOf(settings()),
-    ...(settings().restRepeatWrites !== false && { onRepeat }),
+    ...(settings().restRepeatWrites === true && { onRepeat }),
     warn: (message) => log.warning(message),
   });
   const newcomers = new Set<Socket>();

@@ -13,7 +13,7 @@ export interface ProxyRestSettings {
   readonly restOrigins?: readonly string[];
   /** HTTPS, with the settings of `tlsPort`. */
   readonly restTls?: boolean;
-  /** Whether a write that was in flight to a failed node is sent once more, so that it may run twice. Default: true. */
+  /** Whether a write is sent once more if the proxy cannot learn whether a failed node has run it. It may then run twice. Default: false. */
   readonly restRepeatWrites?: boolean;
 }
 
@@ -51,7 +51,7 @@ export const REST_ROWS: readonly Row<ProxyRestSettings>[] = [
   {
     name: 'rest-repeat-writes',
     value: 'yes|no',
-    help: 'repeat a write whose node has failed, although it may have run (yes)',
+    help: 'repeat a write whose node has failed, although it may have run (no)',
     read: (text, name) => ({ restRepeatWrites: oneOf(name, text, ['yes', 'no']) === 'yes' }),
   },
 ];

@@ -32,9 +32,7 @@ export async function openRestPort({
   isDown,
 }: RestTarget): Promise<RestPort> {
   const tokens = { token: randomUUID(), readOnlyToken: randomUUID() };
-  const onRepeat = (count: number): void =>
-    log(`${count} commands of an HTTP request are repeated`);
-  const server = new RestServer({ ...tokens, warn: log, onRepeat });
+  const server = new RestServer({ ...tokens, warn: log });
   const backend: RestBackend = {
     connect: (replies) => connectByStream(connect(), replies),
     login: () => (password === '' ? [] : [password]),

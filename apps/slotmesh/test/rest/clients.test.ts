@@ -1,5 +1,6 @@
 // The published clients, against every host of the gateway.
 
+import { join } from 'node:path';
 import { Ratelimit } from '@upstash/ratelimit';
 import { Redis } from '@upstash/redis';
 import fc from 'fast-check';
@@ -135,6 +136,32 @@ it('repeats a slow read whose primary has frozen', async () => {
   await redis.rpush('l', 'a');
   cluster.primaries[0].pause();
   expect(await redis.lrange('l', 0, -1)).toEqual(['a']);
+});
+
+it.each([
+  ['a test cluster', null, /may have been executed/],
+  ['a proxy', {}, /may have been executed/],
+  ['a proxy with restRepeatWrites', { restRepeatWrites: true }, /^1$/],
+])('%s repeats a write of unknown outcome only if it is asked to', async (_, settings, outcome) => {
+  const cluster = forTest(await startCluster({ singleShard: true, proxy: true, rest: true }));
+  let { rest } = cluster;
+  if (settings !== null) {
+    const ports = { port: 0, restPort: 0, restToken: 't', logFile: join(testFolder(), 'log') };
+    const proxy = forTest(
+      await RedisProxy.start({ cluster: cluster.nodes, ...ports, ...settings }),
+    );
+    rest = { url: `http://127.0.0.1:${proxy.restPort}`, token: 't' };
+  }
+  const redis = clientOf(rest, { enableAutoPipelining: false });
+  const [primary] = cluster.primaries;
+  await primary.call('CLIENT', 'PAUSE', 600_000, 'WRITE');
+  const reply = redis.incr('n').catch(({ message }) => message);
+  await until('the primary holds the write', async () =>
+    (await primary.call('INFO', 'clients')).includes('blocked_clients:1'),
+  );
+  await primary.call('CLIENT', 'KILL', 'TYPE', 'normal');
+  await primary.call('CLIENT', 'UNPAUSE');
+  expect(String(await reply)).toMatch(outcome);
 });
 
 it('gives a network error while a test server is down', async () => {

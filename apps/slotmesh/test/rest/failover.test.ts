@@ -33,6 +33,7 @@ it('kills of the primary fail no request, and a subscriber keeps receiving', asy
       port: 0,
       restPort: 0,
       restToken: 't',
+      restRepeatWrites: true,
       logFile: join(testFolder(), 'log'),
     }),
   );
