@@ -2,6 +2,7 @@
 // All scenes together take too long for every push.
 
 import { spawnSync } from 'node:child_process';
+import type { CondaProgram } from '../../../../scripts/testing/conda.ts';
 import {
   API_SERVER,
   COMPOSE,
@@ -9,11 +10,30 @@ import {
   ensureDeployTools,
   HELM,
 } from '../../../../scripts/testing/deploy-tools.ts';
+import {
+  ensurePrograms,
+  FRAMEWORKS,
+  type Program,
+  thisMachine,
+} from '../../../../scripts/testing/install-programs.ts';
 import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { REDIS_PY } from '../../../../scripts/testing/redis-py.ts';
 import { unshareArguments } from '../runbooks/hosts.ts';
 
+interface Scene {
+  readonly name: string;
+  readonly file: string;
+  readonly programs: readonly CondaProgram[];
+  readonly ofDebian?: readonly Program[];
+}
+
 const SCENE_MS_MAX = 1_800_000;
-const SCENES = [
+const LIBRARIES = {
+  file: 'libraries/libraries-scene.ts',
+  programs: [REDIS_PY],
+  ofDebian: FRAMEWORKS,
+};
+const SCENES: readonly Scene[] = [
   { name: 'default', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'restore', file: 'chart-scene.ts', programs: [HELM] },
   { name: 'cache', file: 'chart-scene.ts', programs: [HELM] },
@@ -26,6 +46,8 @@ const SCENES = [
   { name: 'adoption', file: 'adoption-scene.ts', programs: [] },
   { name: 'adoption-durable', file: 'adoption-scene.ts', programs: [] },
   { name: 'real-size', file: 'real-size-scene.ts', programs: [] },
+  { name: 'libraries', ...LIBRARIES },
+  { name: 'libraries-shards', ...LIBRARIES },
   { name: 'kubernetes', file: 'kubernetes/install-scene.ts', programs: [HELM, API_SERVER, ETCD] },
 ];
 
@@ -35,8 +57,11 @@ if (!chosen.every((name) => names.includes(name))) {
   console.error(`Usage: npm run test:deploy -- [${names.join('|')}]...`);
   process.exit(2);
 }
-for (const { name, file, programs } of SCENES.filter((one) => chosen.includes(one.name))) {
-  const problem = ensureDeployTools(console.log, programs);
+for (const { name, file, programs, ofDebian = [] } of SCENES.filter((one) =>
+  chosen.includes(one.name),
+)) {
+  const problem =
+    ensureDeployTools(console.log, programs) ?? ensurePrograms(console.log, thisMachine, ofDebian);
   if (problem !== null) throw new Error(problem);
   const folder = temporaryDirectory('slotmesh-deploy-');
   const args = [...unshareArguments(new URL(file, import.meta.url)), name];
