@@ -31,7 +31,10 @@ export interface ChangeListener {
   readonly isInUse: boolean;
   /** The bytes are valid during the call. */
   keysChanged(keys: Iterable<Uint8Array>): void;
+  /** A database was emptied. */
   allChanged(): void;
+  /** Any key may have changed. */
+  changesMissed(): void;
 }
 
 interface FeedLink {
@@ -108,7 +111,7 @@ export class ChangeFeed implements PrimariesWatcher {
       if (++link.silentChecks > SILENT_CHECKS_MAX) this.#close(link);
       else if (link.missingReplies === 0) link.connection.write(PING);
     }
-    if (!this.#isComplete) this.#listener.allChanged();
+    if (!this.#isComplete) this.#listener.changesMissed();
     this.primariesChanged();
   }
 
@@ -151,14 +154,14 @@ export class ChangeFeed implements PrimariesWatcher {
       if (LASTING.test(error))
         this.#refusal = `ERR the --node-user of the proxy needs CLIENT TRACKING: ${error}`;
       this.#close(link);
-    } else if (link.missingReplies > 0 && --link.missingReplies === 0) this.#listener.allChanged();
+    } else if (link.missingReplies > 0 && --link.missingReplies === 0) this.#listener.changesMissed();
   }
 
   #close(link: FeedLink): void {
     if (this.#links.get(link.address) !== link) return;
     this.#links.delete(link.address);
     link.connection.destroy();
-    if (link.missingReplies === 0) this.#listener.allChanged();
+    if (link.missingReplies === 0) this.#listener.changesMissed();
   }
 }
 

@@ -12,6 +12,8 @@ const BUDGET_SHARE = 1 / 8;
 /** A full table invalidates its oldest keys down to this part. */
 const KEPT_SHARE = 3 / 4;
 export const MESSAGE_KEYS_MAX = 1024;
+/** More names at once could exceed the limit on a client's unread messages. */
+const NAMED_KEYS_MAX = 64 * 1024;
 
 export interface CacheHolder {
   /** Only the table changes it. */
@@ -116,11 +118,31 @@ export class TrackingTable implements ChangeListener {
   }
 
   allChanged(): void {
+    for (const holder of this.#holders) this.#invalidateAll(holder);
+    for (const key of this.#byName.values()) key.changeCount++;
+  }
+
+  /**
+   * Names the keys where it can. At a message for all keys, node-redis loses sight of its reads in flight. It then misses the invalidation
+   * that follows such a reply, and keeps the stale value for good.
+   */
+  changesMissed(): void {
     for (const holder of this.#holders) {
+      if (this.#broadcasting.has(holder) || holder.cached.size > NAMED_KEYS_MAX) {
+        this.#invalidateAll(holder);
+        continue;
+      }
+      const names = Array.from(holder.cached, ({ name }) => name);
       for (const key of holder.cached) this.forget(holder, key);
-      holder.invalidate(null);
+      for (let i = 0; i < names.length; i += MESSAGE_KEYS_MAX)
+        holder.invalidate(names.slice(i, i + MESSAGE_KEYS_MAX));
     }
     for (const key of this.#byName.values()) key.changeCount++;
+  }
+
+  #invalidateAll(holder: CacheHolder): void {
+    for (const key of holder.cached) this.forget(holder, key);
+    holder.invalidate(null);
   }
 
   #changed(key: TrackedKey): void {

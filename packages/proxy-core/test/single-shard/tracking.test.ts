@@ -72,7 +72,8 @@ it.each(['kill', 'pause'] as const)(
     const client = tracking(scene);
     client.call('GET', 'a');
     scene.cluster.nodes[0][fault]();
-    expect(heard(scene, client, 2100).map(keysOf)).toContain(null);
+    // By name: a message for all keys can leave a stale value in node-redis.
+    expect(heard(scene, client, 2100).map(keysOf)).toEqual([['a']]);
     promote(scene, 1, 'TAKEOVER');
     heard(scene, client, 5000);
     expect(client.call('GET', 'a')).toBeNull();
