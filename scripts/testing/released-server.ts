@@ -1,4 +1,4 @@
-// The server of a release, bundled from the repository's history, for tests of clusters with mixed versions.
+// The server and the proxy of a release, bundled from the repository's history, for tests of clusters with mixed versions.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -8,6 +8,8 @@ import { build } from 'rolldown';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const OUR_ENTRY = /^@slotmesh\/([a-z0-9-]+)(\/[a-z]+)?$/;
 const ARCHIVE_BYTES_MAX = 256 << 20;
+
+type App = 'node' | 'proxy';
 
 /** The commit of the newest release. */
 export const LAST_RELEASE = 'eb3707d2';
@@ -28,20 +30,33 @@ export function extractRelease(
   execFileSync('tar', ['-x'], { cwd: folder, input });
 }
 
-/** Writes the release's `slotmesh-node` into an empty folder, and returns the file for Node.js to run. It has no I/O threads. */
-export async function buildReleasedServer(commit: string, folder: string): Promise<string> {
-  const paths = ['apps/node/package.json', 'apps/node/src', ':(glob)packages/*/src/**'];
+/** Writes the release's `slotmesh-node` into a folder, and returns the file for Node.js to run. It has no I/O threads. */
+export function buildReleasedServer(commit: string, folder: string): Promise<string> {
+  return buildReleased('node', commit, folder);
+}
+
+/** The same for `slotmesh-proxy`. It cannot start further workers. */
+export function buildReleasedProxy(commit: string, folder: string): Promise<string> {
+  return buildReleased('proxy', commit, folder);
+}
+
+function buildReleased(app: App, commit: string, folder: string): Promise<string> {
+  const paths = [`apps/${app}/package.json`, `apps/${app}/src`, ':(glob)packages/*/src/**'];
   extractRelease(commit, folder, paths);
+  return bundleProgram(app, join(folder, `apps/${app}/dist/program/program.js`), folder);
+}
+
+/** Bundles a program from the sources in `tree`, and returns `file`. A benchmark gives today's sources the same treatment as a release's. */
+export async function bundleProgram(app: App, file: string, tree: string = root): Promise<string> {
   const sources = {
     name: 'released-sources',
     resolveId(specifier: string): string | null {
       const [, name, entry = ''] = OUR_ENTRY.exec(specifier) ?? [];
-      return name === undefined ? null : join(folder, `packages/${name}/src${entry}/index.ts`);
+      return name === undefined ? null : join(tree, `packages/${name}/src${entry}/index.ts`);
     },
   };
-  const file = join(folder, 'apps/node/dist/program/program.js');
   await build({
-    input: join(folder, 'apps/node/src/process/program.ts'),
+    input: join(tree, `apps/${app}/src/process/program.ts`),
     ...{ platform: 'node', tsconfig: false, plugins: [sources] },
     output: { file, codeSplitting: false },
   });

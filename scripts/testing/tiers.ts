@@ -47,7 +47,7 @@ const LONG = [
   'packages/operator/test/automation/*.test.ts',
   'packages/observer/test/watch.test.ts',
   'apps/slotmesh/test/testing/extensions.test.ts',
-  'packages/proxy-core/test/{other-cluster,successor}.test.ts',
+  'packages/proxy-core/test/{other-cluster,receipt-growth,successor}.test.ts',
   'scripts/test/handbook.test.ts',
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
@@ -62,7 +62,7 @@ const LONG = [
   'apps/node/test/persistence/{persistence,append-only-crash,append-only-peers}.test.ts',
   'apps/node/test/replication/!(small-snapshots).test.ts',
   'apps/node/test/interop/!(cluster-clients).test.ts',
-  'apps/cluster/test/{backup-series,moving-slots,peers}.test.ts',
+  'apps/cluster/test/{backup-series,moving-slots,peers,receipts-in-files}.test.ts',
   'packages/slot-migration/test/async/real-clients.test.ts',
   'apps/cluster/test/import/*.test.ts',
   'apps/slotmesh/test/embedded/programs.test.ts',
@@ -118,7 +118,7 @@ if (process.env.SLOTMESH_TEST_MEDIUM !== 'quick') LONG.push(...MEDIUM);
 /** The part of the long tier in which real processes fail over by real clocks. These files run one after the other. */
 const FAILOVER = [
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
-  'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,replicas,tls-mixed,upgrade}.test.ts',
+  'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,proxy-upgrade,replicas,tls-mixed,upgrade}.test.ts',
   'apps/node/test/persistence/hanging-disk.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'apps/slotmesh/test/deploy/scenes.test.ts',

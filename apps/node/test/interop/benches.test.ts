@@ -3,13 +3,16 @@
 
 import { expect, it } from 'vitest';
 import { PAIR } from '../../../../scripts/bench/peers.ts';
+import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { quickOutput } from '../../../../scripts/testing/quick-output.ts';
+import { hasRelease } from '../../../../scripts/testing/released-server.ts';
 import { run as appendOnly } from '../../bench/append-only.bench.ts';
 import { run as bloom } from '../../bench/bloom.bench.ts';
 import { run as cache } from '../../bench/cache.bench.ts';
 import { run as deployed } from '../../bench/deployed/deployed.bench.ts';
 import { run as presets } from '../../bench/deployed/presets.bench.ts';
+import { run as receipts, WITHOUT_RECEIPTS } from '../../bench/deployed/receipts.bench.ts';
 import { run as durable } from '../../bench/durable.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
@@ -83,6 +86,19 @@ describeWithNewerServers('the benchmark of a deployed shard', () => {
     expect(lines.match(new RegExp(`^${preset} .*x$`, 'gm'))).toHaveLength(rows);
   });
 }, [VALKEY_9]);
+
+describeIfInstalled(
+  `the commit ${WITHOUT_RECEIPTS}`,
+  hasRelease(WITHOUT_RECEIPTS),
+  'the benchmark of receipts',
+  () => {
+    it('prints a row per way and cost', async () => {
+      const lines = await quickOutput(receipts, ['store']);
+      expect(lines.match(/^store +(proxy|direct) .*\dx$/gm)).toHaveLength(8);
+    });
+  },
+  'by a clone with the whole history',
+);
 
 describeWithNewerServers('the headline benchmark', () => {
   it('prints a row per measurement', async () => {

@@ -16,7 +16,7 @@ const CALLERS = 8;
 const LIMIT = 1_000_000_000;
 const fleet = useFleet();
 
-it('kills of the primary fail no request, and a subscriber keeps receiving', async () => {
+it('kills of the primary fail and double no request, and a subscriber keeps receiving', async () => {
   const nodes = await fleet.start(Array(3).fill(slotmeshNode), [
     '--single-shard',
     '--appendonly',
@@ -33,7 +33,6 @@ it('kills of the primary fail no request, and a subscriber keeps receiving', asy
       port: 0,
       restPort: 0,
       restToken: 't',
-      restRepeatWrites: true,
       logFile: join(testFolder(), 'log'),
     }),
   );
@@ -85,6 +84,5 @@ it('kills of the primary fail no request, and a subscriber keeps receiving', asy
   }
   expect(errors).toEqual([]);
   const doubled = LIMIT - (await limiter.getRemaining('user')).remaining - answered;
-  expect(doubled).toBeGreaterThanOrEqual(0);
-  expect(doubled).toBeLessThanOrEqual(KILLS * CALLERS);
+  expect(doubled).toBe(0);
 }, 600_000);

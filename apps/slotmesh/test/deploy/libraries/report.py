@@ -33,7 +33,7 @@ def attempt(step, *args):
         step(*args)
         steps.append(1)
     except Exception as error:
-        say(f"error: {error!r}")
+        say(f"error: {type(error).__name__}: {error}")
         time.sleep(0.1)
 
 
