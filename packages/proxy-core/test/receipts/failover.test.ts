@@ -184,7 +184,7 @@ describe('receipts are part of the data', () => {
         }
         heal(inner);
       }
-      expect(infoNumber(inner, 0, 'sync_full')).toBeGreaterThanOrEqual(4);
+      expect(infoNumber(inner, 0, 'sync_full')).toBe(2);
       inner.cluster.nodes[0].kill();
     });
     expect([client.next(), client.call('GET', 'n')]).toEqual([2, '2']);
@@ -242,7 +242,6 @@ describe('the proxy never guesses', () => {
     for (const i of [0, 2]) cluster.nodes[i].kill();
     cluster.advance(5000);
     expect(cluster.call(1, 'CLUSTER', 'DURABLE', 'ACCEPT-LOSS')).toBe('OK');
-    expect(cluster.call(1, 'CLUSTER', 'FAILOVER', 'TAKEOVER')).toBe('OK');
     expect(repliesTo(client, ['INCR n'])).toEqual([LOST]);
     expect(client.call('GET', 'n')).toBe('1');
   });

@@ -214,7 +214,7 @@ describe('a proxy that stops', () => {
   it('answers commands whose node is silent, and begins no held one', () => {
     const scene = oneShard('ON');
     const client = scene.connect();
-    client.call('GET', 'a');
+    client.call('DEL', 'a');
     scene.cluster.nodes[0].pause();
     for (const line of ['INCR a', 'GET a', 'FLUSHALL']) client.send(...line.split(' '));
     scene.cluster.advance(10);
