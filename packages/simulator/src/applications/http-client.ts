@@ -1,6 +1,6 @@
 // A client of the HTTP gateway, with the gateway itself. HTTP is Node's job, so a request is a call. The gateway reaches the proxy over the network.
 
-import { latin1 } from '@slotmesh/resp';
+import { latin1, type Reply, ReplyError } from '@slotmesh/resp';
 import { RestGateway, type RestSession } from '@slotmesh/rest';
 import type { Connection, ConnectionHandler } from '@slotmesh/server';
 import { bytesOf, type Commands } from './line.ts';
@@ -8,6 +8,10 @@ import { bytesOf, type Commands } from './line.ts';
 export interface HttpResult {
   readonly result?: unknown;
   readonly error?: string;
+}
+
+export function replyOf({ result, error }: HttpResult): Reply {
+  return error === undefined ? (result as Reply) : new ReplyError(error);
 }
 
 const TOKEN = 'token';

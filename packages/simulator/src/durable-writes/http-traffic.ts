@@ -3,7 +3,7 @@
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { ReplyError } from '@slotmesh/resp';
-import { HttpClient, type HttpResult } from '../applications/http-client.ts';
+import { HttpClient, type HttpResult, replyOf } from '../applications/http-client.ts';
 import { type Connect, clientMachine, clientSockets, PROXY } from '../applications/proxy.ts';
 import { countUp, getOrAdd } from '../collections.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
@@ -13,6 +13,7 @@ import type { ClusterWorld } from '../world/cluster-world.ts';
 import { passwordOf } from '../world/directives.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
 import { primaryOf } from './shards.ts';
+import type { ProxyAnswered } from './traffic.ts';
 
 /** All but the first repeat lost writes. */
 const CLIENTS = 5;
@@ -40,11 +41,13 @@ export class HttpTraffic {
   readonly #clients: readonly HttpClient[];
   /** Those that are not judged yet, by key. */
   readonly #lists = new Map<string, List>();
+  readonly #answered: ProxyAnswered | undefined;
   #valueCount = 0;
 
-  constructor(world: ClusterWorld) {
+  constructor(world: ClusterWorld, answered?: ProxyAnswered) {
     const open = clientSockets(world);
     this.#world = world;
+    this.#answered = answered;
     this.#dice = world.dice('http');
     this.#connect = clientMachine(world);
     this.#clients = Array.from(
@@ -67,6 +70,7 @@ export class HttpTraffic {
     );
     // Only Upstash's variant of ZRANGE takes this.
     commands.push(['ZRANGE', `${key}'`, '0', '-1', 'LIMIT', '0', '1']);
+    const sentMs = this.#world.nowMs;
     client.send(isTransaction ? '/multi-exec' : '/pipeline', commands, (results) => {
       const { hasRepeated } = client;
       this.#world.exchanged(
@@ -74,6 +78,7 @@ export class HttpTraffic {
         'received',
         () => `by HTTP, ${values}: ${JSON.stringify(results)}`,
       );
+      this.#answered?.(slot, sentMs, () => `by HTTP, ${values}`, results.map(replyOf));
       requests.push({ isTransaction, hasRepeated, values, results });
       countUp(
         this.outcomes,

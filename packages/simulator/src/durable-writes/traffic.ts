@@ -47,7 +47,16 @@ export interface TrafficParts {
   readonly proxy: Place | null;
   /** A write has got its reply, or a subscriber has learned of it. */
   readonly acknowledged: (history: KeyHistory, operation: Operation) => void;
+  readonly proxyAnswered?: ProxyAnswered;
 }
+
+/** Gets the proxy's replies to commands for a slot. `what` describes the commands. */
+export type ProxyAnswered = (
+  slot: number,
+  sentMs: number,
+  what: () => string,
+  replies: readonly Reply[],
+) => void;
 
 /** A command that waits for its reply. */
 interface Waiting {
@@ -247,6 +256,8 @@ export class Traffic {
       world.exchanged(null, 'received', () => {
         return `${describe(operation)}, sent ${sending.route}: ${replies?.map(textOf) ?? 'nothing'}`;
       });
+      if (replies !== null && place === this.#parts.proxy)
+        this.#parts.proxyAnswered?.(history.slot, sentMs, () => describe(operation), replies);
       const outcome = this.#record(history, sending, reply, () =>
         this.#isExcused(reply, place, sentMs),
       );

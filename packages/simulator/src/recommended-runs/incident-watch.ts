@@ -7,19 +7,25 @@ import { demand } from '../join-runs/rules.ts';
 import { idOfPrimary, isVoter } from '../tables.ts';
 import type { Observer } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
+import type { OneServerClients } from './one-server/clients.ts';
 
 export class IncidentWatch implements Observer {
   /** S5: the node that has started without its nodes.conf. */
   withoutTable: SimulatedNode | null = null;
   readonly #standings = new Map<SimulatedNode, string>();
   readonly #intact = new Map<SimulatedNode, MarkedKey>();
+  readonly #clients: OneServerClients;
+
+  constructor(clients: OneServerClients) {
+    this.#clients = clients;
+  }
 
   /** S1: these nodes keep their roles, epochs and terms. */
   expectCalm(nodes: readonly SimulatedNode[]): void {
     for (const node of nodes) this.#standings.set(node, standingOf(node));
   }
 
-  /** S3: these nodes have all their files, and their data differ only in this key. */
+  /** S3: these nodes have all their files, and their data differ only in this key and in those of the other clients. */
   expectNoCopy(nodes: readonly SimulatedNode[], key: MarkedKey): void {
     for (const node of nodes) this.#intact.set(node, key);
   }
@@ -49,7 +55,8 @@ export class IncidentWatch implements Observer {
     if (kind !== 'fullSyncStarted' || key === undefined) return;
     const source = node.source as SimulatedNode;
     const [own, theirs] = [key.marksAt(node.server), key.marksAt(source.server)];
-    const hasDiverged = [...own].some((mark) => !theirs.has(mark));
+    const hasDiverged =
+      [...own].some((mark) => !theirs.has(mark)) || this.#clients.isAhead(node, source);
     demand(
       'S3',
       !hasDiverged &&

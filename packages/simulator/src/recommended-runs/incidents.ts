@@ -12,6 +12,8 @@ import { LOOK_EVERY_MS, type Story } from '../story.ts';
 import { NODES_FILE } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { IncidentWatch } from './incident-watch.ts';
+import type { OneServerClients } from './one-server/clients.ts';
+import { loseReplies } from './one-server/link-faults.ts';
 import { rollBackFolder } from './rollback.ts';
 import type { Scene } from './scene.ts';
 import type { Writer } from './writer.ts';
@@ -20,6 +22,7 @@ interface IncidentParts {
   readonly scene: Scene;
   readonly watch: IncidentWatch;
   readonly writer: Writer;
+  readonly clients: OneServerClients;
   readonly dice: Dice;
 }
 
@@ -149,11 +152,13 @@ function* drill(parts: IncidentParts): Story {
 }
 
 /** The three steps of docs/persistence.md. */
-function* rollBack({ scene, writer, dice }: IncidentParts): Story {
+function* rollBack({ scene, writer, clients, dice }: IncidentParts): Story {
   const { shard } = scene;
   const [primary, ...replicas] = shard;
   const sizeOf = ({ server }: SimulatedNode): number => server.keyspace.databases[0].size;
   yield* writer.stop();
+  yield* clients.pause();
+  clients.unsubscribe();
   yield SPREAD_MS;
   const [timeMs, keyCount] = [primary.clockMs, sizeOf(primary)];
   yield SPREAD_MS;
@@ -221,12 +226,19 @@ function expectNoCopy(
   if (!scene.world.options.cache) watch.expectNoCopy(nodes, writer.key);
 }
 
-function* writesInFlight({ scene, writer, dice }: IncidentParts): Story {
-  const { minMs, meanMs } = scene.world.options.delay;
+/** Often their replies are lost, together with the node that the caller stops next. */
+function* writesInFlight({ scene, writer, clients, dice }: IncidentParts): Story {
+  const { world, slots } = scene;
+  const { minMs, meanMs } = world.options.delay;
+  const reset = dice.chance(0.4) ? loseReplies(world) : null;
   for (let left = dice.below(8); left > 0; left--) {
     writer.write();
+    clients.act(slots[0]);
     yield dice.exponential(1 + minMs + meanMs);
   }
+  if (reset === null) return;
+  yield dice.logarithmic(1, 300);
+  world.after(0, reset);
 }
 
 function* terminate(nodes: readonly SimulatedNode[], dice: Dice): Story {

@@ -14,6 +14,7 @@ import { passwordOf } from '../world/directives.ts';
 import { Filling } from './filling.ts';
 import { IncidentWatch } from './incident-watch.ts';
 import { INCIDENTS } from './incidents.ts';
+import { OneServerClients } from './one-server/clients.ts';
 import { Scene } from './scene.ts';
 import { Writer } from './writer.ts';
 
@@ -31,15 +32,25 @@ export class RecommendedRun {
   readonly #traffic: Traffic;
   readonly #http: HttpTraffic;
   readonly #filling: Filling;
-  readonly #watch = new IncidentWatch();
+  readonly #oneServer: OneServerClients;
+  readonly #watch: IncidentWatch;
   readonly #clients: Timers;
 
   /** To be called before the first event of the world. */
   constructor(world: ClusterWorld) {
     const scene = new Scene(world);
     this.#scene = scene;
-    this.#traffic = new Traffic({ world, proxy: PROXY, acknowledged: () => undefined });
-    this.#http = new HttpTraffic(world);
+    this.#oneServer = new OneServerClients(scene);
+    this.#watch = new IncidentWatch(this.#oneServer);
+    const { outages } = this.#oneServer;
+    const proxyAnswered = outages.judge.bind(outages);
+    this.#traffic = new Traffic({
+      world,
+      proxy: PROXY,
+      acknowledged: () => undefined,
+      proxyAnswered,
+    });
+    this.#http = new HttpTraffic(world, proxyAnswered);
     this.#filling = new Filling(scene);
     this.#clients = new Timers(world);
     world.network.hostOf = (name) => scene.pods.lookUp(name).hosts[0];
@@ -77,6 +88,7 @@ export class RecommendedRun {
     const dice = world.dice('recommended');
     history.tally.arm('F1', 'F2', 'F3', 'N1', 'N15', 'N16');
     this.#traffic.subscribe();
+    this.#oneServer.start();
     this.#clients.repeat(
       () => pauseMs,
       () => supervisor.look(),
@@ -98,6 +110,7 @@ export class RecommendedRun {
     this.#clients.stop();
     yield* this.#filling.fill();
     yield* this.#judgeClients();
+    yield* this.#oneServer.pause();
     yield EXPIRY_MS;
     phases.enter('drilling');
     for (const [i, name] of (world.options.incidents ?? []).entries()) yield* this.#play(name, i);
@@ -110,15 +123,24 @@ export class RecommendedRun {
   *#play(name: string, number: number): Story {
     const scene = this.#scene;
     const { world } = scene;
-    const writer = new Writer(scene, `incident${number}`);
+    const clients = this.#oneServer;
+    const writer = new Writer(scene, `incident${number}`, clients.outages);
+    clients.start();
     yield* writer.served();
     yield scene.rest();
     world.note('incident', name);
     const dice = world.dice(`incident/${number}`);
-    yield* rowOf('incident', INCIDENTS, name).play({ scene, watch: this.#watch, writer, dice });
+    yield* rowOf('incident', INCIDENTS, name).play({
+      scene,
+      watch: this.#watch,
+      writer,
+      clients,
+      dice,
+    });
     yield scene.rest();
     yield* scene.insist([['STRLEN', writer.key.name]]);
     yield* writer.stop();
+    yield* clients.pause();
     this.#watch.clear();
     scene.supervisor.look();
     if (!world.options.cache) for (const node of scene.shard) demand('S6', writer.lossAt(node));

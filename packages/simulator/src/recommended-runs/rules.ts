@@ -8,4 +8,7 @@ export const RECOMMENDED_RULES: Readonly<Record<string, string>> = {
   S5: 'A node that has lost only its nodes.conf takes no slot, and serves no key',
   S6: 'A store keeps the keys that it was filled with, and each write that is acknowledged during an incident',
   S7: 'The proxy serves again after the faults, and while one node of a shard is away',
+  S8: 'A command through the proxy gets no error if its shard returns with its data within `retry-seconds`',
+  S9: 'A command through the proxy gets its true reply, and runs once. After an error it has run at most once',
+  S10: 'A subscriber at the proxy gets each acknowledged message once and in order. Only a gap disconnects it',
 };

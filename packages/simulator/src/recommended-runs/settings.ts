@@ -12,6 +12,7 @@ import { type Dice, stream } from '../random.ts';
 import type { Registry } from '../registry.ts';
 import { FULL_MEMORY_BYTES } from './filling.ts';
 import { incidentsOf } from './incidents.ts';
+import { PROXY_LINKS } from './one-server/link-faults.ts';
 
 export const WORK_MS_MAX = 600_000;
 const LONG_WORK_MS = 30_000;
@@ -31,7 +32,7 @@ const SHARD_FAULTS = [...DURABLE_FAULTS, ...REFUSALS, ...HARDWARE_FAULTS];
 export function withRecommendedRows(registry: Registry, options?: SimulationOptions): Registry {
   const tables = withJoinRows(registry);
   const own = options ? faultsOfPreset(options.cache) : [...CACHE_FAULTS, REWRITE];
-  return { ...tables, faults: [...tables.faults, ...SHARD_FAULTS, ...own] };
+  return { ...tables, faults: [...tables.faults, ...SHARD_FAULTS, PROXY_LINKS, ...own] };
 }
 
 function faultsOfPreset(isCache = false): readonly Fault[] {
@@ -76,6 +77,7 @@ export function forRecommended(
     ...some('pod faults', faults, 0, 3),
     ...some('shard faults', SHARD_FAULTS, 1, 3),
     ...some('preset faults', faultsOfPreset(cache), 0, 2),
+    ...some('proxy faults', [PROXY_LINKS], 0, 1),
   ];
   const dice = draw('cluster');
   const meanMs = dice.logarithmic(0.3, 8);

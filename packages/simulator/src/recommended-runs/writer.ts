@@ -1,4 +1,4 @@
-// The only client during an incident. It appends numbers to one key through the proxy, so that key shows which writes a copy has.
+// A client during an incident. It appends numbers to one key through the proxy, so that key shows which writes a copy has.
 
 import type { Line } from '../applications/line.ts';
 import { keepAlive, PROXY } from '../applications/proxy.ts';
@@ -8,6 +8,7 @@ import { textOf } from '../judge/replies.ts';
 import { type Story, Timers } from '../story.ts';
 import { APPLICATION_PREFIX, tagOf } from '../world/keys.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
+import type { Outages } from './one-server/outages.ts';
 import type { Scene } from './scene.ts';
 
 export class Writer {
@@ -15,6 +16,7 @@ export class Writer {
   /** The last reply that was no success. An incident resets it. */
   error: string | null = null;
   readonly #scene: Scene;
+  readonly #outages: Outages;
   readonly #timers: Timers;
   readonly #acknowledged: number[] = [];
   #line: Line | null = null;
@@ -22,8 +24,9 @@ export class Writer {
   #lastMark = 0;
   #servedMark = 0;
 
-  constructor(scene: Scene, name: string) {
+  constructor(scene: Scene, name: string, outages: Outages) {
     this.#scene = scene;
+    this.#outages = outages;
     this.key = new MarkedKey(`${APPLICATION_PREFIX}${name}{${tagOf(scene.slots[0])}}`);
     this.#timers = new Timers(scene.world);
     this.#timers.repeat(
@@ -37,6 +40,7 @@ export class Writer {
     const scene = this.#scene;
     const { name } = this.key;
     const mark = ++this.#lastMark;
+    const sentMs = scene.world.nowMs;
     if (!this.#line?.isOpen) this.#line = scene.connect(PROXY);
     this.#openCount++;
     this.#line.send(
@@ -46,6 +50,7 @@ export class Writer {
       ],
       (replies) => {
         this.#openCount--;
+        this.#outages.judge(this.key.slot, sentMs, () => `APPEND ${name} ${mark},`, replies);
         if (typeof replies?.[0] === 'number') this.#acknowledged.push(mark);
         if (replies?.every((reply) => scene.isServed(reply))) this.#servedMark = mark;
         else this.error = replies?.map(textOf).join(' ') ?? 'a closed connection';

@@ -1,0 +1,48 @@
+// Faults of the connections between the proxy and the nodes. They leave the proxy in doubt about commands that are in flight.
+
+import type { VirtualSocket } from '@slotmesh/memory-host';
+import { clientConnections, PROXY } from '../../applications/proxy.ts';
+import { type Fault, fault } from '../../faults/fault.ts';
+import type { ClusterWorld } from '../../world/cluster-world.ts';
+
+/** The proxy's ends of its open connections. */
+function linksOf(world: ClusterWorld): VirtualSocket[] {
+  return clientConnections(world).filter(
+    ({ localAddress, peer }) => localAddress === PROXY.host && peer.handler !== null,
+  );
+}
+
+/** Holds all replies to the proxy back. The returned function resets the connections, so those replies never arrive. */
+export function loseReplies(world: ClusterWorld): () => void {
+  const links = linksOf(world);
+  for (const end of links) end.held ??= [];
+  return () => {
+    for (const end of links) world.network.sockets.break(end, [end, end.peer]);
+  };
+}
+
+/** Holds all commands of the proxy back. The returned function resets only the proxy's ends, and the commands arrive `lateMs` later. */
+function delayCommands(world: ClusterWorld, lateMs: number): () => void {
+  const links = linksOf(world);
+  for (const { peer } of links) peer.held ??= [];
+  return () => {
+    for (const end of links) end.arrive({ kind: 'closed' });
+    world.after(lateMs, () => {
+      for (const { peer } of links) world.network.sockets.releaseEnd(peer);
+    });
+  };
+}
+
+export const PROXY_LINKS: Fault = fault({
+  name: 'proxy-links',
+  title: "the proxy's connections are reset: replies are lost, or commands arrive after the reset",
+  everyMs: { min: 1000, max: 4000 },
+  draw: () => ({}),
+  strike(world, _options, dice) {
+    const forMs = dice.logarithmic(20, 600);
+    if (dice.chance(0.5))
+      return { what: 'lost replies', forMs, undo: loseReplies(world as ClusterWorld) };
+    const undo = delayCommands(world as ClusterWorld, Math.round(dice.logarithmic(5, 1500)));
+    return { what: 'late commands', forMs, undo };
+  },
+});

@@ -1,0 +1,23 @@
+// A connection to the proxy whose login is held to S8 like any other command.
+
+import { Line, type LineEvents } from '../../applications/line.ts';
+import { clientSockets, PROXY } from '../../applications/proxy.ts';
+import type { ClusterWorld } from '../../world/cluster-world.ts';
+import { passwordOf } from '../../world/directives.ts';
+import type { Outages } from './outages.ts';
+
+/** The client leaves if its login fails. */
+export function logIn(
+  world: ClusterWorld,
+  outages: Outages,
+  slot: number,
+  events?: LineEvents,
+): Line {
+  const line = new Line((handler) => clientSockets(world)(PROXY, handler), events);
+  const sentMs = world.nowMs;
+  line.send([['AUTH', passwordOf(world.options) ?? '']], (replies) => {
+    outages.judge(slot, sentMs, () => 'AUTH', replies);
+    if (replies?.[0] !== 'OK') line.leave();
+  });
+  return line;
+}

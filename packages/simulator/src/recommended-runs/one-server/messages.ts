@@ -1,0 +1,176 @@
+// A publisher and a subscriber at the proxy, and the rule S10. A single shard has PUBLISH, and several shards have SPUBLISH.
+// The messages are numbers, which one connection publishes in rising order.
+
+import type { Push } from '@slotmesh/resp';
+import type { Line } from '../../applications/line.ts';
+import { keepAlive } from '../../applications/proxy.ts';
+import { countUp } from '../../collections.ts';
+import { primaryOf } from '../../durable-writes/shards.ts';
+import { InvariantError, type Verdict } from '../../invariants/invariant.ts';
+import type { Story } from '../../story.ts';
+import type { Observer, SimNode } from '../../world/contract.ts';
+import { tagOf } from '../../world/keys.ts';
+import type { Scene } from '../scene.ts';
+import { logIn } from './log-in.ts';
+import { type Outages, RETRY_MS } from './outages.ts';
+
+const OPEN_MAX = 8;
+
+/** One connection of the subscriber. */
+interface Subscription {
+  readonly line: Line;
+  /** The first message that was published after the confirmation. Infinity until then. */
+  first: number;
+  /** In the order of their arrival. */
+  readonly received: Set<number>;
+  /** The subscriber is known to lack no message from before this time. */
+  completeMs: number;
+}
+
+export class Messages implements Observer {
+  readonly #scene: Scene;
+  readonly #outages: Outages;
+  readonly #slot: number;
+  readonly #channel: string;
+  readonly #prefix: string;
+  /** By message. */
+  readonly #sentMs: number[] = [];
+  readonly #acknowledged = new Set<number>();
+  /** When each node has last started or replaced its data. It has no messages from before that time. */
+  readonly #renewedMs = new Map<SimNode, number>();
+  /** Those that have ended and are not judged yet. */
+  readonly #ended: Subscription[] = [];
+  #subscription: Subscription | null = null;
+  #publisher: Line | null = null;
+  #openCount = 0;
+
+  constructor(scene: Scene, outages: Outages, slot: number) {
+    this.#scene = scene;
+    this.#outages = outages;
+    this.#slot = slot;
+    this.#channel = `numbers{${tagOf(slot)}}`;
+    this.#prefix = scene.world.options.singleShard ? '' : 'S';
+  }
+
+  started(node: SimNode): void {
+    this.#renewedMs.set(node, this.#scene.world.nowMs);
+  }
+
+  dataReplaced(node: SimNode): void {
+    this.started(node);
+  }
+
+  publish(): void {
+    const { world } = this.#scene;
+    this.#subscription ??= this.#subscribe();
+    if (this.#openCount >= OPEN_MAX) return;
+    if (!this.#publisher?.isOpen) this.#publisher = logIn(world, this.#outages, this.#slot);
+    const sentMs = world.nowMs;
+    const number = this.#sentMs.push(sentMs) - 1;
+    const words = [`${this.#prefix}PUBLISH`, this.#channel, `${number}`];
+    world.exchanged(null, 'sent', () => words.join(' '));
+    this.#openCount++;
+    this.#publisher.send([words], (replies) => {
+      this.#openCount--;
+      world.exchanged(null, 'received', () => `${words.join(' ')}: ${replies}`);
+      if (typeof replies?.[0] === 'number') this.#acknowledged.add(number);
+      this.#outages.judge(this.#slot, sentMs, () => words.join(' '), replies);
+    });
+  }
+
+  /** Waits until the subscriber has every acknowledged message, in a cluster at rest. */
+  *audit(): Story {
+    const scene = this.#scene;
+    yield scene.eventually('S8', () => {
+      keepAlive(scene.world);
+      return this.#openCount === 0 ? null : 'the publisher gets no reply';
+    });
+    const ask = (): Verdict => {
+      keepAlive(scene.world);
+      return this.#subscription && this.#gapOf(this.#subscription, this.#sentMs.length);
+    };
+    yield { rule: 'S10', withinMs: RETRY_MS, ask };
+    for (const one of [
+      ...this.#ended.splice(0),
+      ...(this.#subscription ? [this.#subscription] : []),
+    ]) {
+      const numbers = [...one.received].filter((number) => this.#acknowledged.has(number));
+      const late = numbers.find((number, i) => number < numbers[i - 1]);
+      this.#demand(late === undefined ? null : `message ${late} comes after a later one`);
+      this.#demand(this.#gapOf(one, numbers.at(-1) ?? 0));
+    }
+  }
+
+  unsubscribe(): void {
+    const subscription = this.#subscription;
+    this.#subscription = null;
+    subscription?.line.leave();
+  }
+
+  #gapOf({ first, received }: Subscription, end: number): Verdict {
+    for (let number = first; number < end; number++) {
+      if (this.#acknowledged.has(number) && !received.has(number))
+        return `the subscriber lacks message ${number}, which was sent at ${this.#sentMs[number]} ms and acknowledged`;
+    }
+    return null;
+  }
+
+  #subscribe(): Subscription {
+    const { world } = this.#scene;
+    const sentMs = world.nowMs;
+    const line = logIn(world, this.#outages, this.#slot, {
+      pushed: (push) => this.#take(subscription, push),
+      unasked: (error) => {
+        this.#outages.judge(this.#slot, sentMs, () => `${this.#prefix}SUBSCRIBE`, [error]);
+        line.leave();
+      },
+      closed: () => this.#closed(subscription),
+    });
+    const subscription = {
+      line,
+      first: Number.POSITIVE_INFINITY,
+      received: new Set<number>(),
+      completeMs: sentMs,
+    };
+    line.send([['HELLO', '3']]);
+    line.write([[`${this.#prefix}SUBSCRIBE`, this.#channel]]);
+    return subscription;
+  }
+
+  #take(subscription: Subscription, { kind, items }: Push): void {
+    const { world, outcomes } = this.#scene;
+    world.exchanged(null, 'announced', () => `${kind} ${items}`);
+    if (kind.endsWith('unsubscribe')) subscription.line.leave();
+    else if (kind.endsWith('subscribe')) subscription.first = this.#sentMs.length;
+    else {
+      const number = Number(items.at(-1));
+      this.#demand(subscription.received.has(number) ? `message ${number} comes twice` : null);
+      subscription.received.add(number);
+      subscription.completeMs = Math.max(subscription.completeMs, this.#sentMs[number]);
+      countUp(outcomes, 'messages');
+    }
+  }
+
+  /** Messages are kept in memory. So there may be a gap if the primary has not run with its data since the subscriber's last message. */
+  #closed(subscription: Subscription): void {
+    const { world, outcomes } = this.#scene;
+    if (subscription !== this.#subscription) return;
+    this.#subscription = null;
+    this.#ended.push(subscription);
+    countUp(outcomes, 'disconnected subscribers');
+    const { completeMs } = subscription;
+    const primary = primaryOf(world, this.#slot);
+    const mayHaveGap =
+      this.#outages.hasFailedSince(this.#slot, completeMs) ||
+      (primary !== undefined && (this.#renewedMs.get(primary) ?? 0) >= completeMs);
+    if (!mayHaveGap)
+      this.#demand(
+        `the subscriber is disconnected, although the primary has had its data since ${completeMs} ms`,
+      );
+  }
+
+  #demand(verdict: Verdict): void {
+    if (verdict !== null)
+      this.#scene.world.fail(new InvariantError('S10', -1, `${this.#channel}: ${verdict}`));
+  }
+}

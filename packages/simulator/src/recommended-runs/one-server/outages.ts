@@ -1,0 +1,118 @@
+// The premises of S8 and S10: when a client of the proxy may get an error. A probe at each primary shows when its shard has served,
+// so the proxy's own view decides nothing.
+
+import { type Reply, ReplyError } from '@slotmesh/resp';
+import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
+import { InvariantError } from '../../invariants/invariant.ts';
+import { isLive } from '../../operators/operator.ts';
+import type { Timers } from '../../story.ts';
+import type { Observer, SimNode } from '../../world/contract.ts';
+import { APPLICATION_PREFIX, tagOf } from '../../world/keys.ts';
+import type { Scene } from '../scene.ts';
+
+/** The proxy's default of `retry-seconds`. */
+export const RETRY_MS = 20_000;
+const PROBE_EVERY_MS = 500;
+/** The proxy pauses for up to a second between two attempts. So a shard has returned only when it has served for this long. */
+const STEADY_MS = 2000;
+/** A full memory and a wrong type give these errors at one server too. */
+const TRUE_ERROR = /\b(OOM|WRONGTYPE) /;
+
+interface Shard {
+  /** Since when all probes were answered before the next one; null if the last probe was not. */
+  servingSinceMs: number | null;
+  isProbeAnswered: boolean;
+  /** When the shard was last known to have served for {@link STEADY_MS}. */
+  steadyMs: number;
+  /** When it last had been away for about {@link RETRY_MS}, or had no data. */
+  outageMs: number;
+  emptyStarts: number;
+  /** It has started empty, and has not served steadily since. */
+  isNew: boolean;
+}
+
+export class Outages implements Observer {
+  readonly #scene: Scene;
+  /** By the slot that clients use. */
+  readonly #shards = new Map<number, Shard>();
+  #emptyStarts = 0;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    for (const slot of scene.slots) {
+      this.#shards.set(slot, {
+        ...{ servingSinceMs: null, isProbeAnswered: false, steadyMs: 0 },
+        ...{ outageMs: Number.NEGATIVE_INFINITY, emptyStarts: 0, isNew: false },
+      });
+    }
+  }
+
+  /** Probes the shards until the timers stop. */
+  watch(timers: Timers): void {
+    for (const [slot, shard] of this.#shards) {
+      shard.steadyMs = this.#scene.world.nowMs;
+      timers.repeat(
+        () => PROBE_EVERY_MS,
+        () => this.#probe(slot, shard),
+      );
+    }
+  }
+
+  /** The record watch counts an empty start just before it notes the chosen record. */
+  noted(_what: string, _detail: string, leader: SimNode | null): void {
+    const { world, watch } = this.#scene;
+    if (leader === null || watch.emptyStarts === this.#emptyStarts) return;
+    this.#emptyStarts = watch.emptyStarts;
+    for (const [slot, shard] of this.#shards) {
+      if (!machineOf(leader).record?.slots.has(slot)) continue;
+      shard.emptyStarts++;
+      shard.isNew = true;
+      shard.servingSinceMs = null;
+      shard.outageMs = world.nowMs;
+    }
+  }
+
+  /** How often the cache of this slot has started empty. */
+  emptyStartsOf(slot: number): number {
+    return this.#shardOf(slot).emptyStarts;
+  }
+
+  /** Whether a premise has failed at some moment since that time. */
+  hasFailedSince(slot: number, sinceMs: number): boolean {
+    return this.#shardOf(slot).outageMs >= sinceMs;
+  }
+
+  /** S8, for the replies to commands that were sent at that time. Null stands for a connection that the proxy has closed. */
+  judge(slot: number, sentMs: number, what: () => string, replies: readonly Reply[] | null): void {
+    const errors = (replies ?? []).flat().filter((reply) => reply instanceof ReplyError);
+    const isWrong = errors.length > 0 && !TRUE_ERROR.test(errors[0].message);
+    if ((replies !== null && !isWrong) || this.hasFailedSince(slot, sentMs)) return;
+    const { world } = this.#scene;
+    const got = errors[0]?.message ?? 'a closed connection';
+    const served = `its shard has last served at ${this.#shardOf(slot).steadyMs} ms`;
+    const verdict = `${what()}, sent at ${sentMs} ms, gets '${got}', and ${served}`;
+    world.fail(new InvariantError('S8', -1, verdict));
+  }
+
+  #shardOf(slot: number): Shard {
+    return this.#shards.get(slot) as Shard;
+  }
+
+  /** A DEL of a missing key is refused and held like any write, and also works in a full store. */
+  #probe(slot: number, shard: Shard): void {
+    const { world } = this.#scene;
+    const { nowMs } = world;
+    shard.servingSinceMs = shard.isProbeAnswered ? (shard.servingSinceMs ?? nowMs) : null;
+    shard.isProbeAnswered = false;
+    if (nowMs - (shard.servingSinceMs ?? nowMs) >= STEADY_MS) {
+      shard.steadyMs = nowMs;
+      shard.isNew = false;
+    }
+    if (shard.isNew || nowMs - shard.steadyMs >= RETRY_MS - PROBE_EVERY_MS) shard.outageMs = nowMs;
+    const primary = primaryOf(world, slot);
+    if (primary === undefined || !isLive(primary)) return;
+    primary.send([['DEL', `${APPLICATION_PREFIX}probe{${tagOf(slot)}}`]], (reply) => {
+      if (reply === 0 && world.nowMs - nowMs < PROBE_EVERY_MS) shard.isProbeAnswered = true;
+    });
+  }
+}
