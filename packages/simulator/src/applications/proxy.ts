@@ -91,6 +91,8 @@ export function clientConnections({ network }: ClusterWorld): VirtualSocket[] {
 /** As TCP does after a while: ends the connections to a machine that had no power, also those that never opened. */
 export function keepAlive(world: ClusterWorld): void {
   for (const end of clientConnections(world)) {
+    // The proxy of a recommended setup always runs, so it is about to accept the connection.
+    if (world.options.recommended && end.remoteAddress === PROXY.host) continue;
     const isNeverOpened = end.peer.handler === null;
     if (end.peer.process.isOver || isNeverOpened) world.network.sockets.break(end, [end]);
   }
