@@ -54,9 +54,11 @@ export function pipeline(key: string, user: ScriptUser, dice: Dice): Operation[]
   );
 }
 
+/** A full memory refuses the plain APPEND, and with it the whole transaction. */
 export function transaction(key: string, user: ScriptUser, dice: Dice): Operation {
-  const [first, second] = ['a', 'b'].map((one) => appendInAnyWay(key, one, user, dice).commands);
-  return step([['MULTI'], ...first, ['GET', key], ...second, ['EXEC']], true, (state) => [
+  const [first, second] = [append(key, 'a'), appendInAnyWay(key, 'b', user, dice)];
+  const queued = [first, get(key), second].flatMap(({ commands }) => commands);
+  return step([['MULTI'], ...queued, ['EXEC']], true, (state) => [
     [`${state}ab`, [state.length + 1, `${state}a`, state.length + 2]],
   ]);
 }
