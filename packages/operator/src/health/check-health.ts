@@ -8,7 +8,14 @@ import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';
 import { isDurable } from '../admin/durable-state.ts';
 import { listOf } from '../admin/node-names.ts';
 import { lostSlotsOf, shardsOf } from '../admin/shards.ts';
-import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
+import {
+  isLive,
+  isLoading,
+  type LiveNode,
+  ownersOf,
+  replicasOf,
+  type SurveyedNode,
+} from '../admin/survey.ts';
 import { ADVICE, about } from './advice.ts';
 import { automationFindings } from './automation-health.ts';
 import { durableFindings } from './durable-health.ts';
@@ -44,6 +51,7 @@ export function checkHealth(
   const findings = [
     ...nodes.filter((node) => !isLive(node)).map((node) => silentNode(node, nodes)),
     ...clusterDown(live),
+    ...live.flatMap((node) => loadingPrimary(node, live)),
     ...brokenSlots(nodes),
     ...durableFindings(nodes),
     ...cutOffNodes(live),
@@ -98,8 +106,27 @@ function clusterDown(live: readonly LiveNode[]): Finding[] {
   ];
 }
 
+/** A node learns nothing while it loads, so it still claims the slots that its successor has taken. */
+function isReplaced(node: LiveNode, live: readonly LiveNode[]): boolean {
+  if (!isLoading(node) || node.slots.count === 0) return false;
+  return live.some((other) => !isLoading(other) && other.slots.intersects(node.slots));
+}
+
+function loadingPrimary(node: LiveNode, live: readonly LiveNode[]): Finding[] {
+  if (!isLoading(node) || node.slots.count === 0) return [];
+  const finding = { nodes: [node.id], advice: 'Wait.' };
+  if (isReplaced(node, live)) {
+    const message = `The former primary ${node.name} is loading its files.`;
+    return [{ ...finding, code: 'REPLICA_NOT_IN_SYNC', severity: 'warning', message }];
+  }
+  const message = `The primary ${node.name} is loading its files, and serves no key.`;
+  return [{ ...finding, code: 'CLUSTER_DOWN', severity: 'failure', message }];
+}
+
 function brokenSlots(nodes: readonly SurveyedNode[]): Finding[] {
-  const { steps, problems } = planFix(nodes.filter(isLive).map(({ report }) => report.view));
+  const live = nodes.filter(isLive);
+  const informed = live.filter((node) => !isReplaced(node, live));
+  const { steps, problems } = planFix(informed.map(({ report }) => report.view));
   const causes = [
     ...groupSteps(steps).map((step) => ({ ...step, advice: ADVICE.slotsBroken })),
     ...problems.map(({ slots, message }) => ({
