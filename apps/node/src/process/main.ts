@@ -128,7 +128,11 @@ async function start(commandLine: Start): Promise<void> {
         showsLogo: showsLogo(nodeConfig),
         onListening,
         // SHUTDOWN may come before the start has ended.
-        onEnd: () => process.exit(node?.hasLostFiles ? 1 : 0),
+        onEnd: () => {
+          // The folder may have been deleted and made again.
+          if (node?.hasLostFiles === false) markStoreFolder(nodeConfig, log);
+          process.exit(node?.hasLostFiles ? 1 : 0);
+        },
         onRestart: (delayMs) => new NodeTime().after(delayMs, restart),
       });
       markStoreFolder(nodeConfig, log);

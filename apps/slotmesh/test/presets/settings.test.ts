@@ -1,6 +1,6 @@
 // Presets and passwords on the command line.
 
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { ask, RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
@@ -90,6 +90,20 @@ it('the folder of a store is refused without its preset, and a cache loads no fi
   const cache = await run('--preset cache --appenddirname other', 'EXISTS', 'a');
   expect(`${cache.reply}`).toBe('0');
   expect(cache.stdout).toContain('dump.rdb is not loaded');
+});
+
+it('a store marks its folder again if that was deleted and made anew', async () => {
+  const [port] = await freePorts(1);
+  const folder = join(directory, 'remade');
+  mkdirSync(folder);
+  const line = `--dir remade --bind 127.0.0.1 --port ${port}`;
+  const server = start(`${line} --preset store`);
+  await server.printed('Ready to accept connections');
+  await ask(port, 'SET', 'a', 'kept');
+  rmSync(folder, { recursive: true });
+  mkdirSync(folder);
+  await server.end();
+  expect((await start(line).ended).stdout).toContain('belongs to a store');
 });
 
 it.each([
