@@ -101,6 +101,8 @@ it.each([
   'the snapshot takes long',
   'the replicas start late',
   'the primary loads last',
+  'the primary freezes in its load',
+  'the primary crashes in its load',
   'the primary crashes in the snapshot',
   'the primary restarts before the replicas start',
 ])('goes back in time although %s', (how) => {
@@ -112,7 +114,7 @@ it.each([
   site.kill(...shard);
   rollBack(site, primary, timeMs);
   site.servers.nodes[primary].configure({ 'rdb-key-save-delay': '1000000' });
-  if (how.endsWith('loads last')) slowLoads(site, { [primary]: 10_000 });
+  if (/loads last|its load/.test(how)) slowLoads(site, { [primary]: 10_000 });
   const restart = () => {
     site.servers.advance(10_000);
     site.kill(primary);
@@ -123,10 +125,57 @@ it.each([
   if (how.includes('restarts')) restart();
   site.servers.advance(how.endsWith('start late') ? 30_000 : 100);
   site.start(...replicas);
-  if (how.includes('crashes')) restart();
+  if (how.endsWith('its load')) site.servers.advance(2000);
+  if (how.includes('freezes')) site.servers.nodes[primary].pause();
+  if (how === 'the primary crashes in its load') site.kill(primary);
+  if (how.endsWith('its load')) site.servers.advance(30_000);
+  if (how.includes('freezes')) site.servers.nodes[primary].resume();
+  if (how === 'the primary crashes in its load') site.start(primary);
+  if (how.endsWith('crashes in the snapshot')) restart();
   site.servers.advance(20_000);
   awaitWhole(site, shard);
   expect(site.ask('GET', 'key7')).toBe('x');
+});
+
+it('reports a primary that loads as a failure, and one that was replaced as a reason to wait', () => {
+  const { site, primary, replicas, shard } = store();
+  slowLoads(site, { [primary]: 30_000 });
+  site.seed = replicas[0];
+  site.kill(...shard);
+  site.start(...shard);
+  site.servers.advance(5000);
+  const failures = () => site.findings().filter(({ severity }) => severity === 'failure');
+  expect(failures().map(({ message }) => message)).toContainEqual(
+    expect.stringContaining('is loading its files, and serves no key'),
+  );
+  awaitLoaded(site, shard);
+  awaitWhole(site, shard);
+  site.kill(primary);
+  site.servers.advance(3000);
+  site.start(primary);
+  site.servers.advance(5000);
+  expect(serverOf(site, primary).state).toBe('starting');
+  expect(failures()).toEqual([]);
+  expect(
+    site
+      .findings()
+      .map(({ advice }) => advice)
+      .join(),
+  ).not.toMatch(/'fix'|'recover'/);
+});
+
+it('slows the load of a base by key-load-delay', () => {
+  const { site, replicas } = store();
+  const [node] = replicas;
+  site.ask('MSET', ...range(3000).flatMap((i) => [`key${i}`, `${i ** 5}`]));
+  site.call(node, 'BGREWRITEAOF');
+  site.servers.advance(1000);
+  site.kill(node);
+  site.servers.nodes[node].configure({ 'key-load-delay': '5000' });
+  site.start(node);
+  site.servers.advance(5000);
+  expect(serverOf(site, node).state).toBe('starting');
+  awaitLoaded(site, [node]);
 });
 
 it('keeps a primary while its replicas synchronize for long', () => {

@@ -200,6 +200,15 @@ describe('with all disks full', () => {
     site.fill(2)();
   });
 
+  it('a backup saves the data', () => {
+    const { site } = fullStore();
+    const folder = new Folder();
+    site.operate({ name: 'backup', folder });
+    const target = store().site;
+    target.operate({ name: 'restore', folder });
+    expect(target.ask('GET', 'key 0')).toBe('of key 0');
+  });
+
   it('no read is answered without every member, which may have taken over', () => {
     const { site, primary, replicas } = fullStore();
     site.servers.setCut(primary, replicas[0], true);

@@ -97,7 +97,9 @@ function read(host: Host, file: TableFile, log: Log): NodesConf | null {
     const ways = [
       ...(error.code === 'EMPTY' ? [] : ['correct the file']),
       ...(isUsable ? [`copy ${file.previousPath} over it (one save older)`] : []),
-      'delete it to start as a new node',
+      previous?.durable === undefined
+        ? 'delete it to start as a new node'
+        : 'start with an empty folder if its shard serves',
     ];
     throw new StartError(
       `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}. To continue, ${ways.join(', or ')}.`,

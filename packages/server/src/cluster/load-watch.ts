@@ -1,18 +1,21 @@
 // Tells a node that loads its files from a node whose disk hangs. Both answer PINGs and open no links, for minutes.
 //
 // A loading node reports its progress on the links that other nodes have opened to it. Waits for that node count from its last progress.
+// A primary that an operator takes back in time is waited for without a limit, because a successor would bring the later data back.
 
 import { type BusHeader, MessageFlag } from '@slotmesh/cluster-bus';
 import { latin1 } from '@slotmesh/resp';
 import { latin1Bytes } from '@slotmesh/resp/internal';
 import { type LinkId, NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { Heartbeat } from '../runtime/heartbeat.ts';
-import type { Host } from '../runtime/host.ts';
+import type { Host, Log } from '../runtime/host.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import { type ClusterFeature, MODULE_ID } from './features.ts';
 
 const MESSAGE_TYPE = 9;
 const REPORT_MS = 250;
+/** Follows the run id in the report of a node that loads a rollback. */
+const ROLLBACK = ' rollback';
 /** A load without progress for a node timeout and this time hangs. The node also has to sync its files and to connect. */
 const GRACE_MS = 3000;
 /** A node whose load fails again and again must not be waited for without end. */
@@ -20,11 +23,12 @@ const ATTEMPTS_MAX = 3;
 
 export interface LoadWatchParts {
   readonly server: {
-    readonly persistence: { readonly loadSteps: number };
+    readonly persistence: { readonly loadSteps: number; readonly loadsRollback: boolean };
     readonly heartbeat: Heartbeat;
   };
   readonly cluster: ClusterNode;
   readonly host: Host;
+  readonly log: Log;
 }
 
 interface Load {
@@ -64,7 +68,7 @@ export class LoadWatch implements ClusterFeature {
     const content = {
       moduleId: MODULE_ID,
       type: MESSAGE_TYPE,
-      payload: latin1Bytes(cluster.runId),
+      payload: latin1Bytes(cluster.runId + (server.persistence.loadsRollback ? ROLLBACK : '')),
     };
     for (const link of this.#listeners ?? []) {
       if (cluster.core.hasLink(link)) cluster.sendModule({ link }, content);
@@ -87,6 +91,13 @@ export class LoadWatch implements ClusterFeature {
   receive(member: string, _type: number, payload: Uint8Array): void {
     const [runId, last] = [latin1(payload), this.#loads.get(member)];
     const attempts = (last?.attempts ?? 0) + Number(last?.runId !== runId);
+    const { topology } = this.#parts.cluster;
+    const isOwnPrimary = topology.find(member) === topology.primaryOf(topology.self);
+    if (isOwnPrimary && runId.endsWith(ROLLBACK) && last?.runId !== runId) {
+      this.#parts.log.warning(
+        'The primary loads restored data, so this replica does not take over. Restart the replica to end that',
+      );
+    }
     this.#loads.set(member, { runId, attempts, advancedMs: this.#parts.host.time.monotonicMs() });
   }
 
@@ -105,6 +116,7 @@ export class LoadWatch implements ClusterFeature {
     if (this.#loads.size === 0 || node === NO_NODE) return false;
     const { cluster, host } = this.#parts;
     const load = this.#loads.get(cluster.topology.idOf(node));
+    if (load?.runId.endsWith(ROLLBACK) && cluster.topology.isVoter(node)) return true;
     if (load === undefined || load.attempts > ATTEMPTS_MAX) return false;
     const stalledMs = host.time.monotonicMs() - load.advancedMs;
     return (

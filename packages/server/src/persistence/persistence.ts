@@ -103,6 +103,8 @@ export interface DataGuarantor {
 export class Persistence implements PersistencePort {
   /** Grows for as long as a load makes progress. @internal */
   loadSteps = 0;
+  /** The files of the start are those of a rollback. */
+  loadsRollback = false;
   guarantor: DataGuarantor | null = null;
   /** The server is shutting down. */
   isEnding = false;

@@ -409,6 +409,7 @@ export class AppendOnly implements AppendOnlyPort {
   *#load(recovery: Recovery, files: readonly ListedFile[]): Steps {
     const { host, config, log, persistence, processor } = this.#parts;
     const startedMs = host.time.monotonicMs();
+    persistence.loadsRollback = recovery.isRollback;
     const replay = processor().openReplay();
     const loader = new Loader({ host, config, log, persistence, replay });
     try {

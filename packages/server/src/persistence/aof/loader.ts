@@ -141,6 +141,8 @@ export class Loader {
   *#loadRdbPart(path: string): Steps<number> {
     const { persistence, host } = this.#parts;
     const state: { loader: DatasetLoader | null } = { loader: null };
+    const pace = persistence.loadPace();
+    const pauseMs = (): number => pace.pauseMs(state.loader?.loadedCount ?? 0);
     const take = (piece: Uint8Array, position: number): 'stop' | undefined => {
       if (state.loader?.isDone || (position === 0 && !beginsWithRdb(piece))) return 'stop';
       // A later command may need a key that has expired by now.
@@ -154,6 +156,9 @@ export class Loader {
         while (state.loader?.isPaused) {
           yield* waitFor((done) => host.time.soon(() => done(null)));
           state.loader.resume();
+        }
+        for (let ms = pauseMs(); ms > 0; ms = pauseMs()) {
+          yield* waitFor((done) => host.time.after(ms, () => done(null)));
         }
       });
       state.loader?.end();

@@ -104,6 +104,10 @@ export class Recovery {
     }
   }
 
+  get isRollback(): boolean {
+    return this.#parts.folder.manifest.isRollback === true;
+  }
+
   /** Whether the files are those of a rollback. Only one start may act on that, so the mark is erased first. */
   *takeRollback(): Steps<boolean> {
     const { folder } = this.#parts;

@@ -236,7 +236,9 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
   }
 
   notePush(session: Session): void {
-    if (this.holdsReads && !session.isReplica) session.awaitedPosition = this.position;
+    // The replies to REPLCONF show no data. A backup begins with them, and has to work when the disk is full.
+    const isHandshake = session.isReplica || session.lastCommand === 'replconf';
+    if (this.holdsReads && !isHandshake) session.awaitedPosition = this.position;
   }
 
   // ---- files -------------------------------------------------------------------------------------------------------
