@@ -3,6 +3,7 @@
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { ArgumentQueue } from '../bytes/argument-queue.ts';
 import { latin1 } from '../bytes/bytes.ts';
 import { NOT_SAVED, notAppended } from '../data/errors.ts';
 import type { Session } from '../sessions/session.ts';
@@ -19,6 +20,8 @@ const NEED_NO_DATABASE: ReadonlySet<string> = new Set(['ping', 'replconf', 'sele
 export class PrimaryStream {
   readonly #server: ServerState;
   readonly #calls: Calls;
+  /** Each write of a proxy is a transaction with its receipt, so the memory of transactions is used again. */
+  readonly #queue = new ArgumentQueue();
 
   constructor(server: ServerState, calls: Calls) {
     this.#server = server;
@@ -46,6 +49,8 @@ export class PrimaryStream {
       // Blocked clients would be served from the part that has run.
       server.waiting.roleChanged(null);
     }
+    if (transaction === null) session.transaction?.reuse(this.#queue);
+    else if (session.transaction === null) this.#queue.clear();
     if (tracking.isActive) tracking.flush();
     session.reply.truncate(0);
   }

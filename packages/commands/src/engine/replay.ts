@@ -6,7 +6,7 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { isReceiptNote } from '@slotmesh/resp/internal';
-import { ArgumentQueue, type QueueReader } from '../bytes/argument-queue.ts';
+import { ArgumentQueue, QueueReader } from '../bytes/argument-queue.ts';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { COMMAND_FAILED, DATABASE_FULL } from '../data/errors.ts';
 import { importsOfNote } from '../dataset/import-notes.ts';
@@ -89,6 +89,9 @@ export class FileReplay implements Replay {
   /** How many commands of the batch have begun. */
   #begunCount = 0;
   #queue: ArgumentQueue | null = null;
+  /** Each write of a proxy is a transaction with its receipt, so the memory of transactions is used again. */
+  readonly #spareQueue = new ArgumentQueue();
+  readonly #spareReader = new QueueReader();
   /** What is left of the transaction whose EXEC was the last command. */
   #committed: QueueReader | null = null;
   #paused: PausedScript | null = null;
@@ -179,11 +182,12 @@ export class FileReplay implements Replay {
     const queue = this.#queue;
     if (fullName === 'multi') {
       if (queue !== null) return this.#fail(fullName, 'ERR MULTI calls can not be nested');
-      this.#queue = new ArgumentQueue();
+      this.#spareQueue.clear();
+      this.#queue = this.#spareQueue;
     } else if (fullName === 'exec') {
       if (queue === null) return this.#fail(fullName, 'ERR EXEC without MULTI');
       this.#queue = null;
-      this.#committed = queue.read();
+      this.#committed = queue.read(this.#spareReader);
     } else if (fullName === 'discard') this.#queue = null;
     return 'ok';
   }

@@ -51,6 +51,12 @@ export class Transaction {
     this.missingFlags |= ~command.flags;
   }
 
+  /** Stores the commands in this queue, which is emptied. To be called before the first command. @internal */
+  reuse(queue: ArgumentQueue): void {
+    queue.clear();
+    this.#queue = queue;
+  }
+
   /** A reader that stands before the first queued command. */
   read(): QueuedCommands {
     return new QueuedCommands(this.#queue.read(), this.#commands);

@@ -5,7 +5,6 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
-import { KeptArguments } from '../../bytes/kept-arguments.ts';
 import type { ReplicationFeed } from '../../ports/replication-port.ts';
 
 /** Bits of a mask. The first two have the values of `redis.REPL_AOF` and `redis.REPL_REPLICA`. */
@@ -134,6 +133,7 @@ class UnitFrame {
   readonly sink: ReplicationFeed;
   /** The first command of the unit. It is fed when it is known whether there is a second. */
   #held: Arguments | null = null;
+  readonly #copy = new CommandBuffer();
   #heldDatabase = 0;
   /** MULTI has been fed. */
   #isOpen = false;
@@ -152,7 +152,7 @@ class UnitFrame {
       this.open();
       this.sink.command(database, command);
     } else {
-      this.#held = new KeptArguments(command);
+      this.#held = this.#copy.clear().argumentsFrom(command, 0);
       this.#heldDatabase = database;
     }
     this.#hasCommands = true;
@@ -174,6 +174,7 @@ class UnitFrame {
     this.#isOpen = true;
     this.#send(ANY_DATABASE, MULTI);
     this.#send(this.#heldDatabase, held);
+    this.#copy.clear();
   }
 
   end(): void {
@@ -183,6 +184,7 @@ class UnitFrame {
     this.drop();
     if (isOpen) this.#send(ANY_DATABASE, EXEC);
     else if (held !== null) this.#send(this.#heldDatabase, held);
+    this.#copy.clear();
   }
 
   drop(): void {
