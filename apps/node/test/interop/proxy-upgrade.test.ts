@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { asText, TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { eventually, until } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { useFolder } from '../../../../scripts/testing/lifetimes.ts';
@@ -54,7 +55,11 @@ class Appender {
 
   writesMore(): Promise<void> {
     const { size } = this.lengths;
-    return until(`more writes to ${this.key}`, () => this.lengths.size > size + PIPELINE, PATIENTLY);
+    return until(
+      `more writes to ${this.key}`,
+      () => this.lengths.size > size + PIPELINE,
+      PATIENTLY,
+    );
   }
 
   stop(): Promise<void> {
@@ -73,6 +78,31 @@ function primaryOfWhole(servers: readonly ServerProcess[]): Promise<ServerProces
     return leaders[0];
   };
   return eventually('the shard has three members', find, PATIENTLY);
+}
+
+async function subscribeToAll(port: number): Promise<TestClient> {
+  const subscriber = await TestClient.open(port);
+  await subscriber.call('PSUBSCRIBE', '*');
+  return subscriber;
+}
+
+/** The subscribers of the proxies, and one at each node, get two messages once each and nothing else. */
+async function expectMessages(
+  servers: readonly ServerProcess[],
+  primary: ServerProcess,
+  proxied: readonly TestClient[],
+): Promise<void> {
+  const direct = await Promise.all(servers.map(({ port }) => subscribeToAll(port)));
+  const hasAll = async (): Promise<boolean> =>
+    (await primary.text('CLIENT', 'LIST', 'TYPE', 'pubsub')).split('psub=1').length ===
+    proxied.length + 2;
+  await until('the proxies have subscribed', hasAll, PATIENTLY);
+  for (const text of ['first', 'second']) await primary.call('PUBLISH', 'news', text);
+  for (const subscriber of [...proxied, ...direct]) {
+    const messages = (await subscriber.take(2)) as Uint8Array[][];
+    expect(messages.map((message) => asText(message[3]))).toEqual(['first', 'second']);
+  }
+  for (const { socket } of direct) socket.destroy();
 }
 
 function testMixes(): void {
@@ -97,12 +127,15 @@ function testMixes(): void {
     await servers[0].call('CLUSTER', 'SINGLE-SHARD', 'ON');
     await eventually('the order is taken', () => servers[0].call('CLUSTER', 'DURABLE', 'ON'));
     await primaryOfWhole(servers);
+    const subscribers: TestClient[] = [];
     for (const [key, program] of Object.entries({ old: oldProxy, new: newProxy })) {
       const cluster = servers.map(({ address }) => address).join();
       const args = [program, '--cluster', cluster, '--port', '0', '--retry-seconds', '120'];
       const proxy = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
       proxies.push(proxy);
-      appenders.push(new Appender(key, await portOf(proxy)));
+      const port = await portOf(proxy);
+      appenders.push(new Appender(key, port));
+      subscribers.push(await subscribeToAll(port));
     }
     const moreWrites = () => Promise.all(appenders.map((one) => one.writesMore()));
 
@@ -110,6 +143,7 @@ function testMixes(): void {
     const replace = async (index: number, heir: number, args: readonly string[]): Promise<void> => {
       const victim = servers[index];
       expect(await primaryOfWhole(servers)).toBe(victim);
+      await expectMessages(servers, victim, subscribers);
       for (const [i, one] of servers.entries())
         await one.call('CONFIG', 'SET', 'cluster-replica-no-failover', i === heir ? 'no' : 'yes');
       await moreWrites();
