@@ -8,6 +8,7 @@ import { isLive } from '../../operators/operator.ts';
 import type { Timers } from '../../story.ts';
 import type { Observer, SimNode } from '../../world/contract.ts';
 import { APPLICATION_PREFIX, tagOf } from '../../world/keys.ts';
+import type { SimulatedNode } from '../../world/simulated-node.ts';
 import type { Scene } from '../scene.ts';
 
 /** The proxy's default of `retry-seconds`. */
@@ -17,6 +18,8 @@ const PROBE_EVERY_MS = 500;
 const STEADY_MS = 2000;
 /** A full memory and a wrong type give these errors at one server too. */
 const TRUE_ERROR = /\b(OOM|WRONGTYPE) /;
+/** The proxy cannot tell whether a script or a slow read has stopped its node. So it gives up after two primaries have been replaced. */
+const BLAMED = /may have stopped the node/;
 
 interface Shard {
   /** Since when all probes were answered before the next one; null if the last probe was not. */
@@ -26,6 +29,9 @@ interface Shard {
   steadyMs: number;
   /** When it last had been away for about {@link RETRY_MS}, or had no data. */
   outageMs: number;
+  term: number;
+  /** When each term has begun. */
+  readonly termsMs: number[];
   emptyStarts: number;
   /** It has started empty, and has not served steadily since. */
   isNew: boolean;
@@ -35,14 +41,19 @@ export class Outages implements Observer {
   readonly #scene: Scene;
   /** By the slot that clients use. */
   readonly #shards = new Map<number, Shard>();
-  #emptyStarts = 0;
 
   constructor(scene: Scene) {
     this.#scene = scene;
     for (const slot of scene.slots) {
       this.#shards.set(slot, {
         ...{ servingSinceMs: null, isProbeAnswered: false, steadyMs: 0 },
-        ...{ outageMs: Number.NEGATIVE_INFINITY, emptyStarts: 0, isNew: false },
+        ...{
+          outageMs: Number.NEGATIVE_INFINITY,
+          term: 0,
+          termsMs: [],
+          emptyStarts: 0,
+          isNew: false,
+        },
       });
     }
   }
@@ -58,13 +69,17 @@ export class Outages implements Observer {
     }
   }
 
-  /** The record watch counts an empty start just before it notes the chosen record. */
-  noted(_what: string, _detail: string, leader: SimNode | null): void {
-    const { world, watch } = this.#scene;
-    if (leader === null || watch.emptyStarts === this.#emptyStarts) return;
-    this.#emptyStarts = watch.emptyStarts;
+  /** A cache has started empty if the leader of a new term has no key. */
+  noted(what: string, _detail: string, leader: SimNode | null): void {
+    const { world } = this.#scene;
+    if (what !== 'chosen' || leader === null) return;
+    const { record } = machineOf(leader);
+    const isEmpty = (leader as SimulatedNode).server.keyspace.databases[0].size === 0;
     for (const [slot, shard] of this.#shards) {
-      if (!machineOf(leader).record?.slots.has(slot)) continue;
+      if (!record?.slots.has(slot) || record.term === shard.term) continue;
+      shard.term = record.term;
+      shard.termsMs.push(world.nowMs);
+      if (!world.options.cache || !isEmpty || record.term === 1) continue;
       shard.emptyStarts++;
       shard.isNew = true;
       shard.servingSinceMs = null;
@@ -88,6 +103,11 @@ export class Outages implements Observer {
     const isWrong = errors.length > 0 && !TRUE_ERROR.test(errors[0].message);
     if ((replies !== null && !isWrong) || this.hasFailedSince(slot, sentMs)) return;
     const { world } = this.#scene;
+    if (
+      BLAMED.test(errors[0]?.message ?? '') &&
+      (this.#shardOf(slot).termsMs.at(-2) ?? 0) >= sentMs
+    )
+      return;
     const got = errors[0]?.message ?? 'a closed connection';
     const served = `its shard has last served at ${this.#shardOf(slot).steadyMs} ms`;
     const verdict = `${what()}, sent at ${sentMs} ms, gets '${got}', and ${served}`;
