@@ -198,6 +198,20 @@ describe('a node of another cluster', () => {
     expect(cluster.call(0, 'DBSIZE')).toBe(0);
   });
 
+  it('is not followed at the address of a primary whose replica was never in the table', () => {
+    const scene = new VirtualProxy({}, { primaries: 1 }, (cluster) => {
+      cluster.nodes[1].kill();
+      cluster.advance(15_000);
+      expect(cluster.call(0, 'CLUSTER', 'SLOTS')).toEqual([[0, 16383, expect.anything()]]);
+    });
+    const client = scene.connect();
+    expect(client.call('SET', 'b', 'old')).toBe('OK');
+    rebuild(scene.cluster, [0]);
+    client.send('SET', 'b', 'new');
+    scene.cluster.advance(5000);
+    expect(scene.cluster.call(0, 'DBSIZE')).toBe(0);
+  });
+
   it.each([
     ['for long, if it was seen beside the cluster', 5000, 30_000],
     ['for some seconds', 0, 5000],

@@ -10,6 +10,7 @@
 // rebuilt or cannot be reached. The proxy takes the other cluster for its successor in two cases:
 //
 // - It answers at the addresses of all known nodes. The slot table lacks failed replicas, so nodes count for a while after they have left it.
+//   If the cluster has listed more nodes than the table has ever had, their addresses are unknown, and this case does not apply.
 // - It answers at a seed after some seconds of silence, and was never seen while the proxy's cluster answered. A lone node at one of
 //   several seeds does not count, because it may be a member that has lost its table.
 
@@ -92,6 +93,8 @@ export class ClusterIdentity {
   readonly #answeredMs: Map<string, Map<string, number>> = new Map();
   /** The owners of slots in the last answer of the cluster. */
   #primaryIds: ReadonlySet<string> = new Set();
+  /** How many nodes that answer has listed. */
+  #nodeCount = 0;
   /** When each node of the cluster has last answered, by its id. */
   readonly #witnesses: Map<string, number> = new Map();
   #learnedMs = Number.NEGATIVE_INFINITY;
@@ -240,6 +243,7 @@ export class ClusterIdentity {
     const nowMs = this.#nowMs;
     this.#silentSinceMs = null;
     this.#learnedMs = nowMs;
+    this.#nodeCount = ids.length;
     for (const id of ids) this.#ids.set(id, nowMs);
     for (const node of this.#options.table.nodes)
       this.#members.set(addressOf(node), { node, atMs: nowMs });
@@ -267,11 +271,12 @@ export class ClusterIdentity {
       return;
     }
     const isGone = this.#nowMs - this.#silentSinceMs >= SILENCE_MS_MIN;
+    const knowsAll = new Set(known.map(addressOf)).size >= Math.max(1, this.#nodeCount);
     const successor = foreign.find(({ ids }) => {
       const ofOneCluster = foreign.filter((other) => other.ids.some((id) => ids.includes(id)));
       const addresses = new Set(ofOneCluster.map(({ node }) => addressOf(node)));
       const answersAt = (node: NodeAddress) => addresses.has(addressOf(node));
-      if (known.length > 0 && known.every(answersAt)) return true;
+      if (knowsAll && known.every(answersAt)) return true;
       const isAtSeeds = ids.length > 1 ? seeds.some(answersAt) : seeds.every(answersAt);
       return isGone && isAtSeeds && !ids.some((id) => this.#neighbours.has(id));
     });
