@@ -13,7 +13,7 @@ import type { Session } from '../sessions/session.ts';
 import type { Transaction } from '../sessions/transaction.ts';
 import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
-import { busyRefusal, stateRefusal, writeRefusal } from './state-checks.ts';
+import { busyRefusal, scriptRefusal, stateRefusal, writeRefusal } from './state-checks.ts';
 import { unknownCommandText } from './unknown-command.ts';
 
 /** Commands with one of these flags are refused to monitors and replicas. */
@@ -80,7 +80,13 @@ export class Admission {
     if ((session.isMonitor || session.isReplica) && (command.flags & KEYSPACE_FLAGS) !== 0) {
       return "ERR Replica can't interact with the keyspace";
     }
-    return session.receipts && server.receipts.refusal(session, session.receipts, command);
+    const link = session.receipts;
+    if (link === null) return null;
+    const mayBeRefused = link.id !== '' && this.#availability.isRestricted;
+    return (
+      (mayBeRefused ? scriptRefusal(server, session, command) : null) ??
+      server.receipts.refusal(session, link, command)
+    );
   }
 
   /** Why a command that has passed {@link refuse} may not join the client's transaction; null if it may. */

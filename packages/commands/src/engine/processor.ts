@@ -311,6 +311,7 @@ export class Processor {
 
   #reject(session: Session, command: Command | null, args: Arguments, refusal: string): void {
     if (command !== null) this.stats.rejected[command.id]++;
+    if (session.receipts !== null) this.#server.receipts.refused(session.receipts, refusal);
     if (refusal.startsWith('CLUSTERDOWN')) this.#server.ports.cluster?.cutOff?.noteRefusal();
     if (this.#server.ports.cluster?.sentinel?.drops(session, refusal)) {
       this.#server.drop(session);

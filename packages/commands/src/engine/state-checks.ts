@@ -22,6 +22,7 @@ const FOUNDING = 'CLUSTERDOWN The cluster is being founded';
 
 const STUCK_IN_START = 'CLUSTERDOWN The cluster is down';
 const IMPORTING = 'LOADING The cluster is importing its data, and serves keys after the cut-over';
+const MAY_WRITE_SCRIPT = CommandFlag.script | CommandFlag.mayReplicate;
 
 /** The import itself, and function libraries, which the tool and other nodes load with ordinary commands. */
 function isPartOfImport({ fullName }: Command): boolean {
@@ -51,7 +52,7 @@ export function writeRefusal(
   session: Session,
   command: Command,
 ): string | null {
-  const { settings, replication, availability } = server;
+  const { settings, availability } = server;
   const { isReplica, isUnsaved, fileFailure } = availability;
   const flags = flagsOf(session, command);
   if (isReplica && server.ports.cluster === null && isRedirected(session, flags)) {
@@ -66,10 +67,31 @@ export function writeRefusal(
   if (!writes) return null;
   if (server.importState.isActive && !isPartOfImport(command)) return IMPORTING;
   if (availability.isReadOnly) return READ_ONLY_DATA;
-  if (!isReplica && (replication?.goodReplicaCount ?? 0) < settings.replicasToWrite) {
-    return server.durableReplies?.expectsReplicas ? null : NO_REPLICAS;
-  }
+  if (!isReplica && lacksReplicas(server)) return NO_REPLICAS;
   return isReplica && settings.replicaReadOnly ? READ_ONLY_REPLICA : null;
+}
+
+/**
+ * Why a script that may write has to wait, on a link with receipts. If it failed at its first write instead, the proxy could not tell
+ * that error from one of the script, and could not send the script again.
+ */
+export function scriptRefusal(
+  server: ServerState,
+  session: Session,
+  command: Command,
+): string | null {
+  const { availability } = server;
+  if ((flagsOf(session, command) & MAY_WRITE_SCRIPT) !== MAY_WRITE_SCRIPT || availability.isReplica)
+    return null;
+  if (availability.fileFailure !== null) return notAppended(availability.fileFailure);
+  return lacksReplicas(server) ? NO_REPLICAS : null;
+}
+
+function lacksReplicas({ settings, replication, durableReplies }: ServerState): boolean {
+  return (
+    (replication?.goodReplicaCount ?? 0) < settings.replicasToWrite &&
+    !durableReplies?.expectsReplicas
+  );
 }
 
 /** Whether this replica may not serve its data, because the link to its primary is down. */

@@ -40,6 +40,8 @@ export interface DurablePort {
   readonly expectsReplicas?: boolean;
   /** Names the shard's record from one command of an operator to the next. Null unless the mode is on. @internal */
   readonly era?: string | null;
+  /** The node has saved records, and learns only after its load whether one is that of its shard. @internal */
+  readonly mayBeOn?: boolean;
   /** A text that changes with the shard's members. @internal */
   readonly members?: string;
   /** Why replies wait, as a sentence without a full stop. */

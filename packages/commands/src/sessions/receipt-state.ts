@@ -9,6 +9,8 @@ export class ReceiptState {
   readonly era: string | null;
   /** Stands for the time in which this node has been the primary without a break. */
   readonly tenure: object | null;
+  /** The node has refused a command for a passing cause. No later write may overtake that command, so the link has to be opened again. */
+  isFenced = false;
   /** The number of the present command. The first command after OPEN has the number 1. */
   number = 0;
   /** The proxy has the replies up to this number. */

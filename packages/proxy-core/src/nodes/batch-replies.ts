@@ -31,6 +31,11 @@ export function lacksReplicas(bytes: Uint8Array, start: number, isBatch: boolean
   return startsWith(bytes, isBatch ? `${ABORTED}NOREPLICAS ` : '-NOREPLICAS ', start);
 }
 
+/** The same, because the primary cannot write its files. */
+export function lacksDisk(bytes: Uint8Array, start: number, isBatch: boolean): boolean {
+  return startsWith(bytes, isBatch ? `${ABORTED}MISCONF ` : '-MISCONF ', start);
+}
+
 /** The cause in an error of EXEC that names one. Other errors stay as they are. */
 export function causeOf(error: Uint8Array): Uint8Array {
   if (!startsWith(error, ABORTED)) return error;

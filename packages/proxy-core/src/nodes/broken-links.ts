@@ -31,6 +31,8 @@ export interface BrokenLink {
   readonly requests: readonly LostRequest[];
   /** Null if the link had no receipts, or nobody waits for them. */
   readonly ticket: string | null;
+  /** The node has announced that it runs none of the writes. */
+  readonly refusesWrites: boolean;
   /** Tells the router that a request has lost its connection. */
   readonly report: (lost: LostRequest) => void;
 }
@@ -42,7 +44,8 @@ interface BrokenLinkHost extends Routing {
 }
 
 export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
-  const { requests, ticket, report } = link;
+  const { ticket, report } = link;
+  const requests = link.refusesWrites ? link.requests.map(asRefused) : link.requests;
   const writers = new Set<object>();
   for (const { request, wasSent } of ticket === null ? [] : requests) {
     if (wasSent && !request.isRead) writers.add(laneOf(request));
@@ -61,6 +64,10 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
       resume(host, waiting, receipts, report),
     ),
   );
+}
+
+function asRefused(lost: LostRequest): LostRequest {
+  return effectOf(lost.request as PendingRequest) === 'write' ? { ...lost, wasSent: false } : lost;
 }
 
 function resume(

@@ -32,6 +32,8 @@ export function lacksReceipts(bytes: Uint8Array, start: number): boolean {
 export class LinkReceipts {
   /** Names the receipts of the commands in flight. Null if there are none. */
   ticket: string | null = null;
+  /** The node has refused the last OPEN, so it refuses all writes that follow it. */
+  refusesWrites = false;
   /** `new`: OPEN was never sent. `answered`: with or without a ticket. `closed`, `refused`: the node has refused OPEN, or a request. */
   #state: 'new' | 'opening' | 'answered' | 'closed' | 'refused' = 'new';
   #sent = 0;
@@ -52,7 +54,8 @@ export class LinkReceipts {
   /** The reply to OPEN. All earlier commands are answered by then. */
   opened(bytes: Uint8Array, start: number, end: number): void {
     this.ticket = bytes[start] === PLUS ? latin1(bytes, start + 1, end - 2) : null;
-    this.#state = lacksReceipts(bytes, start) ? 'closed' : 'answered';
+    this.refusesWrites = lacksReceipts(bytes, start);
+    this.#state = this.refusesWrites ? 'closed' : 'answered';
     this.#sent = 0;
     this.#answered = 0;
     this.#acknowledged = 0;

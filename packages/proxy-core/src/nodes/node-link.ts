@@ -22,6 +22,7 @@ import {
   readRedirection,
   refusalOf,
 } from '@slotmesh/router';
+import type { PendingRequest } from '@slotmesh/router/internal';
 import type { Metrics, ReplyObserver } from '../metrics/metrics.ts';
 import { concatBytes, startsWith, utf8Bytes } from '../runtime/bytes.ts';
 import type {
@@ -33,7 +34,7 @@ import type {
 } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
 import type { Turn } from '../runtime/turn.ts';
-import { BatchReplies, batchError, causeOf, lacksReplicas } from './batch-replies.ts';
+import { BatchReplies, batchError, causeOf, lacksDisk, lacksReplicas } from './batch-replies.ts';
 import type { BrokenLink, LostRequest } from './broken-links.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
@@ -46,6 +47,7 @@ const MINUS = 0x2d;
 const GREATER = 0x3e;
 const ASKING: Uint8Array = encodeCommand(['ASKING']);
 const MULTI: Uint8Array = encodeCommand(['MULTI']);
+const MULTI_TEXT = '*1\r\n$5\r\nMULTI\r\n';
 const EXEC: Uint8Array = encodeCommand(['EXEC']);
 const PING: Uint8Array = encodeCommand(['PING']);
 const READWRITE: Uint8Array = encodeCommand(['READWRITE']);
@@ -345,7 +347,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #opened(bytes: Uint8Array, start: number, end: number): void {
     this.#receipts.opened(bytes, start, end);
     this.#isOpening = false;
-    this.#release();
+    // A held write would overtake an earlier command of its client that the node has refused. On a new link they keep their order.
+    if (this.#receipts.ticket !== null && this.#held?.some(followsRefusal)) this.retire();
+    else this.#release();
   }
 
   /** The first error of a batch counts, or else its last reply. */
@@ -361,7 +365,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const { firstError, firstErrorAt } = this.#batch;
     if (firstError === null) this.#replied(nowMs, request, bytes, start, end);
     else {
-      const error = batchError(firstError, firstErrorAt, startsWith(bytes, '-EXECABORT ', start));
+      const isTransaction = startsWith(request.bytes, MULTI_TEXT, request.start);
+      const isAborted = isTransaction || startsWith(bytes, '-EXECABORT ', start);
+      const error = batchError(firstError, firstErrorAt, isAborted);
       this.#replied(nowMs, request, error, 0, error.length);
     }
   }
@@ -435,7 +441,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#observer?.replied(nowMs, request, bytes, start, end);
     this.scripts.answered(request, bytes, start, end);
     this.#receipts.answered(request, end - start);
-    if (bytes[start] === MINUS && lacksReceipts(bytes, start)) this.#receipts.refused();
+    if (bytes[start] === MINUS && lacksReceipts(bytes, start)) {
+      this.#receipts.refused();
+      // Only the link's ticket is outdated, so the next attempt needs no long pause.
+      if (this.#receipts.ticket !== null) (request as PendingRequest).attempts = 1;
+    }
     if (bytes[start] === MINUS && this.#mayWait(request, bytes, start)) {
       this.#host.router.writeRefused(nowMs, request, bytes, start, end);
       return;
@@ -451,7 +461,12 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** A transaction on a link without an observer has watched keys. A refusal ends the watch, so it cannot be sent again. */
   #mayWait({ replyCount }: RoutedRequest, error: Uint8Array, start: number): boolean {
     const isBatch = replyCount > 1;
-    const isPassing = lacksReplicas(error, start, isBatch) || lacksReceipts(error, start);
+    // A durable shard replaces a primary whose disk fails.
+    const isDurable = this.#receipts.ticket !== null || this.#receipts.refusesWrites;
+    const isPassing =
+      lacksReplicas(error, start, isBatch) ||
+      lacksReceipts(error, start) ||
+      (isDurable && lacksDisk(error, start, isBatch));
     return isPassing && !(isBatch && this.#observer === null);
   }
 
@@ -533,6 +548,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#host.linkBroke({
       requests: this.#takeRequests(),
       ticket: this.#halfClosed === null ? this.#receipts.ticket : null,
+      refusesWrites: this.#receipts.refusesWrites,
       report: ({ request, wasSent }) => {
         const nowMs = time.monotonicMs();
         if (reply !== undefined) router.executed(nowMs, request, reply, 0, reply.length);
@@ -562,6 +578,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.close();
     this.#host.linkFailed(this.node, reason);
   }
+}
+
+function followsRefusal(entry: LinkEntry): boolean {
+  return !(entry instanceof Uint8Array) && (entry as PendingRequest).lane.isOrderAtRisk;
 }
 
 function runsScript({ command }: RoutedRequest): boolean {

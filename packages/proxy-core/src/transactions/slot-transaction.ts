@@ -3,6 +3,7 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
+import { lacksDisk, lacksReplicas } from '../nodes/batch-replies.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { Cluster } from '../nodes/cluster.ts';
@@ -18,6 +19,7 @@ import type { Watch } from './watch.ts';
 
 export const MULTI: Uint8Array = encodeCommand(['MULTI']);
 export const EXEC: Uint8Array = encodeCommand(['EXEC']);
+const DISCARD: Uint8Array = encodeCommand(['DISCARD']);
 const NUMSUB: readonly Uint8Array[] = ['PUBSUB', 'NUMSUB'].map(latin1Bytes);
 const STAR = 0x2a;
 const MINUS = 0x2d;
@@ -72,7 +74,23 @@ export class SlotTransaction {
   *run(sender: Sender, watch: Watch | null): Task<Uint8Array> {
     yield* this.prepare(sender);
     const batch = { ...this.toBatch(sender), needsPrimary: true };
-    return yield* this.review(watch?.exec(batch) ?? callBatch(this.#cluster, batch, sender.caller));
+    return yield* this.review(
+      watch === null
+        ? callBatch(this.#cluster, batch, sender.caller)
+        : this.#runWatched(sender, watch, batch),
+    );
+  }
+
+  /**
+   * A refusal ends the watch, so the transaction cannot wait for writes to resume. A copy that ends with DISCARD waits in its place.
+   * The client then starts again, as after a changed key.
+   */
+  *#runWatched({ caller }: Sender, watch: Watch, batch: RequestBatch): Task<Uint8Array> {
+    const reply = yield* watch.exec(batch);
+    if (!lacksReplicas(reply, 0, true) && !lacksDisk(reply, 0, true)) return reply;
+    const bytes = concatBytes([batch.bytes.subarray(0, -EXEC.length), DISCARD]);
+    const last = yield* callBatch(this.#cluster, { ...batch, bytes }, caller);
+    return last[0] === MINUS ? reply : watch.changedReply;
   }
 
   /** Decides whether its scripts are checked. */

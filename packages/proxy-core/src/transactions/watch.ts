@@ -28,7 +28,6 @@ export class Watch {
   #heldBytes = 0;
   readonly #cluster: Cluster;
   readonly #caller: PinnedCaller;
-  /** The reply to EXEC if a watched key has changed. */
   #changed: Uint8Array;
 
   constructor(
@@ -48,6 +47,11 @@ export class Watch {
   /** Whether a node has accepted one of its keys. */
   get hasBegun(): boolean {
     return this.#caller.lostReply !== null;
+  }
+
+  /** The reply to EXEC if a watched key has changed. */
+  get changedReply(): Uint8Array {
+    return this.#changed;
   }
 
   /** For error messages. */

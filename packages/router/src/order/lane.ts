@@ -93,6 +93,8 @@ export class PendingRequest extends ReplyPlace {
   blameCount = 0;
   /** How often a node has fallen silent while it had this request. */
   stallCount = 0;
+  /** The node of the last of those times. */
+  stalledAt: ClusterNode | null = null;
   /** Set by `RequestRouter.clear`, for the loss that is reported next; and how often that has happened. */
   isCleared = false;
   clearedCount = 0;

@@ -6,8 +6,9 @@
 //
 // A node may also refuse a request and then execute a later one, for example because it has just finished loading. The refused
 // one must not be executed after that, so the client gets an error. The same is true if the later one is a write whose
-// connection broke. There are two exceptions:
+// connection broke. There are three exceptions:
 // - Both requests only read.
+// - The later one only reads or has found no memory, and the write was not redirected. The later reply is dropped, and both are sent again.
 // - ASK for a command with one key. The node does not have this key, but it has executed the later one, which therefore
 //   concerns other keys.
 //
@@ -34,7 +35,7 @@ import {
   mayHaveStoppedNode,
   mayHaveStoppedTwo,
 } from '../redirections/hazard.ts';
-import { type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
+import { beginsWith, type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
 import { type ReadPolicy, readerOf } from '../slots/shard.ts';
@@ -258,14 +259,15 @@ export class RequestRouter {
     end: number,
   ): void {
     const refusal = bytes[start] === MINUS ? refusalOf(bytes, start, end) : null;
-    if (refusal === null) {
+    const pending = request as PendingRequest;
+    const isRepeated = pending.lane.repeatsReads && hasNotRun(pending, bytes, start, end);
+    if (refusal === null && !isRepeated) {
       this.executed(nowMs, request, bytes, start, end);
       return;
     }
-    const pending = request as PendingRequest;
     pending.lane.inFlight--;
     pending.blameCount = 0;
-    this.#refused(nowMs, pending, refusal, bytes, start, end);
+    if (refusal !== null) this.#refused(nowMs, pending, refusal, bytes, start, end);
     this.#advance(nowMs, pending.lane);
   }
 
@@ -283,7 +285,6 @@ export class RequestRouter {
     // The reads of a pipeline succeed, which must not renew the patience of the writes between them.
     if (pending.wait === null) lane.stuckSinceMs ??= pending.sinceMs;
     this.#refused(nowMs, pending, 'clusterDown', bytes, start, end);
-    lane.repeatsReads = lane.isInterrupted;
     this.#advance(nowMs, lane);
   }
 
@@ -386,7 +387,10 @@ export class RequestRouter {
     this.#effects.refresh(lane.node ?? undefined);
     if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
     const hazard = command === null ? pending.hazard : hazardOf(command);
-    if (wasSent && hasStalled) pending.stallCount++;
+    if (wasSent && hasStalled && !(isCleared && this.#hasSurvived(pending))) {
+      pending.stallCount++;
+      pending.stalledAt = lane.node;
+    }
     const isSuspect = isCleared
       ? mayHaveStoppedTwo(hazard, pending.stallCount, pending.clearedCount)
       : mayHaveStoppedNode(hazard, pending.stallCount);
@@ -400,6 +404,14 @@ export class RequestRouter {
       this.#fail(pending, `CLUSTERDOWN the node of slot ${lane.slot} cannot be reached${cause}`);
     }
     this.#advance(nowMs, lane);
+  }
+
+  /**
+   * Whether a silent node does not count as one that a cleared request has stopped: each node counts once. A write is cleared only
+   * after its shard has answered, so the table shows whether the node is still the primary.
+   */
+  #hasSurvived({ lane, slot, isRead, stalledAt }: PendingRequest): boolean {
+    return lane.node === stalledAt || (!isRead && this.#table.shardOf(slot)?.primary === lane.node);
   }
 
   /** The time of the last `wake` effect has come. */
@@ -518,6 +530,7 @@ export class RequestRouter {
     request.needsPrimary = true;
     lane.isInterrupted = true;
     if (!isForOtherKeys(request)) lane.isOrderAtRisk = true;
+    if (!request.isRead && !isRedirection) lane.repeatsReads = true;
     if (request !== lane.first) return true;
     lane.retryMs = nowMs + delayMs;
     lane.isDelayed = delayMs > 0;
@@ -550,6 +563,18 @@ export class RequestRouter {
     if (request.onReply === null) request.answer(bytes, start, end);
     else request.onReply(bytes, start, end);
   }
+}
+
+/** Whether an error that is no refusal shows that the request has had no effect. A script can return any error after it has written. */
+function hasNotRun(
+  { command, replyCount }: PendingRequest,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): boolean {
+  if (replyCount > 1) return beginsWith(bytes, start, end, '-EXECABORT ');
+  const isPlain = command !== null && (command.flags & CommandFlag.script) === 0;
+  return isPlain && beginsWith(bytes, start, end, '-OOM ');
 }
 
 /** Gives a blocking request the bytes of its next attempt. Returns false if it cannot be repeated. */

@@ -72,7 +72,7 @@ export function readRedirection(bytes: Uint8Array, start: number, end: number): 
   };
 }
 
-function beginsWith(bytes: Uint8Array, start: number, end: number, word: string): boolean {
+export function beginsWith(bytes: Uint8Array, start: number, end: number, word: string): boolean {
   if (end - start < word.length) return false;
   for (let i = 0; i < word.length; i++) {
     if (bytes[start + i] !== word.charCodeAt(i)) return false;

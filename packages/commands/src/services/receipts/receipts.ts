@@ -26,6 +26,8 @@ import { type RecorderParts, ReplyRecorder } from './reply-recorder.ts';
 const KEEP_SECONDS_MAX = 24 * 60 * 60;
 const SWEEP_INTERVAL_US = 1_000_000;
 const NOT_SERVING = '';
+/** The proxy sends a command again after these errors. */
+const PASSING = /^(CLUSTERDOWN|LOADING|NOREPLICAS|MISCONF) /;
 
 interface ReceiptsParts extends RecorderParts {
   readonly ports: Ports;
@@ -77,7 +79,13 @@ export class Receipts {
     const { durableReplies } = this.#parts;
     const isCurrent =
       state.era === null || (state.tenure === durableReplies && !durableReplies?.isDown);
-    return isCurrent && state.era === this.#era ? null : RECEIPTS_CLOSED;
+    return isCurrent && !state.isFenced && state.era === this.#era ? null : RECEIPTS_CLOSED;
+  }
+
+  /** A command of a link was refused with this error. */
+  refused(state: ReceiptState, error: string): void {
+    if (state.id !== '' && (error === RECEIPTS_CLOSED || PASSING.test(error)))
+      state.isFenced = true;
   }
 
   /** Executes a command that is in no table. False unless it is one about receipts. */
@@ -113,8 +121,11 @@ export class Receipts {
     }
     this.forget(session);
     if (!isOpened) {
-      session.receipts = new ReceiptState('', era === null ? null : NOT_SERVING, null);
-      if (era === null) session.reply.integer(0);
+      // A cluster that is being founded may be about to turn durable writes on.
+      const isWithout =
+        era === null && !availability.isFounding && !ports.cluster?.durable?.mayBeOn;
+      session.receipts = new ReceiptState('', isWithout ? null : NOT_SERVING, null);
+      if (isWithout) session.reply.integer(0);
       else session.reply.error(RECEIPTS_CLOSED);
       return;
     }

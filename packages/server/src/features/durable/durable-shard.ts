@@ -436,6 +436,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     return record?.phase === 'on' ? record.shard : null;
   }
 
+  get mayBeOn(): boolean {
+    return !this.#facts.isLoaded && this.machine.liveRecords.length > 0;
+  }
+
   get members(): string {
     return this.machine.record?.members.map(({ dataId }) => dataId).join() ?? '';
   }
