@@ -20,6 +20,7 @@ import { LOST_WRITES } from './lost-writes.ts';
 import { MEMBERSHIP } from './membership.ts';
 import { MIGRATION } from './migration.ts';
 import { type Mutant, MutantError } from './mutant.ts';
+import { RECEIPTS_AND_MESSAGES } from './receipts.ts';
 import { RECOMMENDED } from './recommended.ts';
 import { RECOVERY } from './recovery.ts';
 import { REPLICATION } from './replication.ts';
@@ -56,6 +57,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...AUTOMATION,
   ...YEAR,
   ...RECOMMENDED,
+  ...RECEIPTS_AND_MESSAGES,
   ...IMPORT,
   ...CONFIGURATION,
   ...BESIDE_EXEMPTIONS,

@@ -4,7 +4,7 @@ import type { SimulationOptions } from '../src/options.ts';
 import type { Edit, Mutant, SearchedMutant } from './mutant.ts';
 
 /** A store of three nodes, to which only the incidents happen. */
-const CALM_STORE: Partial<SimulationOptions> = {
+export const CALM_STORE: Partial<SimulationOptions> = {
   ...{ recommended: true, cache: false, voters: 1, fill: 'some', workMs: 0 },
   ...{ faults: [], faultyMs: 0, incidents: [] },
 };

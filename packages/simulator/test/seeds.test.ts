@@ -245,7 +245,13 @@ describe('the search', () => {
     const totals = new Totals();
     for (const task of RECOMMENDED) totals.add(results.get(task) as RunResult);
     expect(failuresOf(RECOMMENDED)).toBe('');
-    for (const outcome of ['acknowledged', 'served requests', 'incident: lost-disk'])
+    for (const outcome of [
+      'acknowledged',
+      'served requests',
+      'exchanges',
+      'messages',
+      'incident: lost-disk',
+    ])
       expect(totals.operations.get(outcome), outcome).toBeGreaterThan(1);
   });
 

@@ -237,7 +237,7 @@ function* writesInFlight({ scene, writer, clients, dice }: IncidentParts): Story
     yield dice.exponential(1 + minMs + meanMs);
   }
   if (reset === null) return;
-  yield dice.logarithmic(1, 300);
+  yield dice.logarithmic(5, 300);
   world.after(0, reset);
 }
 

@@ -25,8 +25,8 @@ const OPEN_MAX = 8;
 const FAULTY_PAUSE_MS = 120;
 /** Probability that a client opens a new connection, and logs in, although an idle one exists. */
 const NEW_LINE_CHANCE = 0.05;
-/** A witness reads the key of an exchange that has lasted this long. */
-const WITNESS_MS = 50;
+/** A witness reads the key of an exchange that is still open after these times. */
+const WITNESS_MS = [5, 20, 80];
 
 interface Client {
   readonly line: Line;
@@ -150,8 +150,8 @@ export class OneServerClients {
     const exchange = new Exchange(key, slot, kind === 'pop', world.nowMs);
     this.#exchanges.set(exchange, this.outages.emptyStartsOf(slot));
     let isOpen = true;
-    if (world.options.cache && kind !== 'pop')
-      world.after(WITNESS_MS, () => isOpen && this.#witness(exchange));
+    for (const afterMs of world.options.cache && kind !== 'pop' ? WITNESS_MS : [])
+      world.after(afterMs, () => isOpen && this.#witness(exchange));
     this.#openCount++;
     if (kind === 'http') yield* this.#request(exchange);
     else {
