@@ -47,8 +47,8 @@ const LONG = [
   'packages/operator/test/automation/*.test.ts',
   'packages/observer/test/watch.test.ts',
   'apps/slotmesh/test/testing/extensions.test.ts',
-  'packages/proxy-core/test/{other-cluster,receipt-growth,successor}.test.ts',
-  'packages/proxy-core/test/receipts/{failover,node-side,refusals}.test.ts',
+  'packages/proxy-core/test/{other-cluster,successor}.test.ts',
+  'packages/proxy-core/test/receipts/{failover,growth,node-side}.test.ts',
   'scripts/test/handbook.test.ts',
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',

@@ -91,7 +91,10 @@ async function measure(
       proxied.push({ port: await portOf(child), shard, processes });
     }
     const direct = shards.map((one) => ({ port: one.port, shard: one, processes: one.nodes }));
-    const rows = [...(await compare('direct', direct, size)), ...(await compare('proxy', proxied, size))];
+    const rows = [
+      ...(await compare('direct', direct, size)),
+      ...(await compare('proxy', proxied, size)),
+    ];
     if (!/^receipt_links:[1-9]/m.test(await shard.nodes[0].text('INFO', 'slotmesh')))
       throw new Error('the proxy has asked for no receipts');
     return rows;
@@ -114,7 +117,10 @@ async function sample(
   { roundMs, loneWrites }: Size,
 ): Promise<Record<string, number>> {
   const fsyncs = (): number =>
-    shard.nodes.reduce((sum, { directory }) => sum + statSync(join(directory.path, 'fsyncs')).size, 0);
+    shard.nodes.reduce(
+      (sum, { directory }) => sum + statSync(join(directory.path, 'fsyncs')).size,
+      0,
+    );
   const sets = async (): Promise<number> => {
     const stats = await shard.nodes[0].text('INFO', 'commandstats');
     return Number(/^cmdstat_set:calls=(\d+)/m.exec(stats)?.[1] ?? 0);

@@ -154,7 +154,8 @@ export class ChangeFeed implements PrimariesWatcher {
       if (LASTING.test(error))
         this.#refusal = `ERR the --node-user of the proxy needs CLIENT TRACKING: ${error}`;
       this.#close(link);
-    } else if (link.missingReplies > 0 && --link.missingReplies === 0) this.#listener.changesMissed();
+    } else if (link.missingReplies > 0 && --link.missingReplies === 0)
+      this.#listener.changesMissed();
   }
 
   #close(link: FeedLink): void {

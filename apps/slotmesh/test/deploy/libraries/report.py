@@ -11,7 +11,7 @@ import time
 
 URL = os.environ["REDIS_URL"]
 IS_SHARDED = os.environ["SHARDS"] != "1"
-PATIENCE_SECONDS = 90
+PATIENCE_SECONDS = 60
 
 ended = threading.Event()
 loops = []

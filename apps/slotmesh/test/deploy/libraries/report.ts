@@ -7,7 +7,7 @@ import { until } from '../../../../../scripts/testing/eventually.ts';
 export const REDIS_URL = process.env.REDIS_URL ?? '';
 export const IS_SHARDED: boolean = process.env.SHARDS !== '1';
 /** Longer than any failover. */
-export const PATIENTLY = { timeoutMs: 90_000, intervalMs: 20 };
+export const PATIENTLY = { timeoutMs: 60_000, intervalMs: 20 };
 
 const PAUSE_MS = 50;
 

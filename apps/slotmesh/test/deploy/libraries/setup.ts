@@ -145,6 +145,8 @@ export class Setup {
     const log = openSync(`${port}.log`, 'a');
     const child = spawn(COMMAND, [...line.split(' '), '--port', `${port}`], {
       stdio: ['ignore', log, log],
+      // Linux shares the CPU between sessions, so starting applications cannot starve a node past its timeout.
+      detached: true,
       env: { ...process.env, REDISCLI_AUTH: this.#password },
     });
     this.#children.set(port, child);

@@ -1,9 +1,9 @@
 // Receipts leave nothing behind on a node, however many links have come and gone.
 
 import { expect, it } from 'vitest';
-import { utf8Text } from '../src/runtime/bytes.ts';
-import { oneShard } from './support/single-shard.ts';
-import type { VirtualProxy } from './support/virtual-proxy.ts';
+import { utf8Text } from '../../src/runtime/bytes.ts';
+import { oneShard } from '../support/single-shard.ts';
+import type { VirtualProxy } from '../support/virtual-proxy.ts';
 
 const BLOCKED_CLIENTS = 10_000;
 const DEATHS = 1000;
@@ -22,7 +22,9 @@ function durableShard(): VirtualProxy {
 /** A field of INFO at each node, the primary first. */
 function fieldOf({ cluster }: VirtualProxy, name: string): number[] {
   const line = new RegExp(`^${name}:(\\d+)`, 'm');
-  return cluster.nodes.map((_, i) => Number(line.exec(utf8Text(cluster.call(i, 'INFO', 'clients', 'slotmesh') as Uint8Array))?.[1]));
+  return cluster.nodes.map((_, i) =>
+    Number(line.exec(utf8Text(cluster.call(i, 'INFO', 'clients', 'slotmesh') as Uint8Array))?.[1]),
+  );
 }
 
 function expectNothingLeft(scene: VirtualProxy): void {
