@@ -11,31 +11,12 @@ import { startTask, type Task, waitFor } from '../runtime/task.ts';
 import type { Turn } from '../runtime/turn.ts';
 import { callBatch, type Routing } from './call-slot.ts';
 import { type Outcome, outcomesOf, type Receipts, type SentRequest } from './receipt-rule.ts';
+import type { BrokenLink, LostRequest } from './request-link.ts';
 
 const STAR = 0x2a;
 const COLON = 0x3a;
-/** They change only what is replicated, or nothing. Commands that act on the node itself have neither flag, or `admin`. */
+/** Commands that act on the node itself have neither flag. */
 const REPLICATED = CommandFlag.write | CommandFlag.mayReplicate;
-
-/** A request without a reply. */
-export interface LostRequest {
-  readonly request: RoutedRequest;
-  /** False if no byte of it was written. */
-  readonly wasSent: boolean;
-  /** It is a script between MULTI and EXEC. */
-  readonly isWrapped: boolean;
-}
-
-export interface BrokenLink {
-  /** In the order in which they were sent. */
-  readonly requests: readonly LostRequest[];
-  /** Null if the link had no receipts, or nobody waits for them. */
-  readonly ticket: string | null;
-  /** The node has announced that it runs none of the writes. */
-  readonly refusesWrites: boolean;
-  /** Tells the router that a request has lost its connection. */
-  readonly report: (lost: LostRequest) => void;
-}
 
 interface BrokenLinkHost extends Routing {
   readonly turn: Turn;

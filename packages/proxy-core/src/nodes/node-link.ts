@@ -35,11 +35,10 @@ import type {
 import { BlockPool, Output } from '../runtime/output.ts';
 import type { Turn } from '../runtime/turn.ts';
 import { BatchReplies, batchError, causeOf, lacksDisk, lacksReplicas } from './batch-replies.ts';
-import type { BrokenLink, LostRequest } from './broken-links.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
 import { LinkScripts } from './link-scripts.ts';
-import type { RequestLink } from './request-link.ts';
+import type { BrokenLink, LostRequest, RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
 import type { SentScripts } from './sent-scripts.ts';
 

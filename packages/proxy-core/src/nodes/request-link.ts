@@ -10,3 +10,24 @@ export interface RequestLink {
 
 /** Sends nothing. For a caller whose client has left. */
 export const NO_LINK: RequestLink = { send: () => undefined };
+
+/** A request without a reply. */
+export interface LostRequest {
+  readonly request: RoutedRequest;
+  /** False if no byte of it was written. */
+  readonly wasSent: boolean;
+  /** It is a script between MULTI and EXEC. */
+  readonly isWrapped: boolean;
+}
+
+/** A connection that has ended with unanswered requests. */
+export interface BrokenLink {
+  /** In the order in which they were sent. */
+  readonly requests: readonly LostRequest[];
+  /** Null if the link had no receipts, or nobody waits for them. */
+  readonly ticket: string | null;
+  /** The node has announced that it runs none of the writes. */
+  readonly refusesWrites: boolean;
+  /** Tells the router that a request has lost its connection. */
+  readonly report: (lost: LostRequest) => void;
+}
