@@ -110,16 +110,16 @@ export {
   splitCommand,
 } from './commands/split-command.ts';
 export { RouterError, type RouterErrorCode } from './errors.ts';
+export type {
+  Obstacle,
+  RequestBatch,
+  RoutedRequest,
+  RouterEffects,
+  RouterOptions,
+} from './order/contract.ts';
 export { type Blocking, RoutedClient } from './order/lane.ts';
 export { ReplyPlace, type WriteReply } from './order/reply-queue.ts';
-export {
-  type Obstacle,
-  type RequestBatch,
-  RequestRouter,
-  type RoutedRequest,
-  type RouterEffects,
-  type RouterOptions,
-} from './order/request-router.ts';
+export { RequestRouter } from './order/request-router.ts';
 export type { Hazard } from './redirections/hazard.ts';
 export {
   type Redirection,
