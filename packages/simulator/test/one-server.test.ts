@@ -1,0 +1,38 @@
+// The judge of S9, with replies that are made up. mutants/receipts.ts tests it in whole runs.
+
+import { type Reply, ReplyError } from '@slotmesh/resp';
+import { expect, test } from 'vitest';
+import { Exchange } from '../src/recommended-runs/one-server/exchange.ts';
+import { append, blockingPop, get, push } from '../src/recommended-runs/one-server/steps.ts';
+
+const LOST = new ReplyError('ERR connection to the node lost, the command may have been executed');
+const REFUSED = new ReplyError('CLUSTERDOWN The cluster is down');
+
+test.each<[string, Reply[], string, boolean]>([
+  ['true replies', [null, 1, 2], 'ab', true],
+  ['a read that sees a later write', ['a', 1, 2], 'ab', false],
+  ['writes in another order', [null, 2, 1], 'ba', false],
+  ['a write that has run twice', [null, 1, 2], 'abb', false],
+  ['an acknowledged write that is missing', [null, 1, 2], 'a', false],
+  ['a write in doubt that has run', [null, 1, LOST], 'ab', true],
+  ['a write in doubt that has not run', [null, 1, LOST], 'a', true],
+  ['a write in doubt that has run twice', [null, 1, LOST], 'abb', false],
+  ['a refused write that has run', [null, 1, REFUSED], 'ab', false],
+])('GET, APPEND a, APPEND b: %s', (_name, replies, state, isRight) => {
+  const exchange = new Exchange('k', 0, false, 0);
+  exchange.send([get('k'), append('k', 'a'), append('k', 'b')])(replies);
+  expect(exchange.verdict(state, false) === null).toBe(isRight);
+});
+
+test.each<[string, Reply, string, boolean]>([
+  ['gets the first element', ['k', 'a'], 'b', true],
+  ['times out before the push', null, 'a, b', true],
+  ['loses its element', null, 'b', false],
+  ['runs twice', ['k', 'b'], '', false],
+])('a blocked pop that %s', (_name, reply, state, isRight) => {
+  const exchange = new Exchange('k', 0, true, 0);
+  const popped = exchange.send([blockingPop('k', 1)]);
+  exchange.send([push('k')])([2]);
+  popped([reply]);
+  expect(exchange.verdict(state, false) === null).toBe(isRight);
+});
