@@ -13,7 +13,7 @@ const KEPT_MS = 20_000;
 
 function durableShard(): VirtualProxy {
   const scene = oneShard('ON', SETTINGS);
-  expect(scene.cluster.call(0, 'CONFIG', 'SET', 'maxclients', 2 * BLOCKED_CLIENTS)).toBe('OK');
+  expect(scene.cluster.call(0, 'CONFIG', 'SET', 'maxclients', `${SETTINGS.maxClients}`)).toBe('OK');
   expect(scene.cluster.call(0, 'CLUSTER', 'DURABLE', 'ON')).toBe('OK');
   scene.cluster.advance(5000);
   return scene;
@@ -41,7 +41,7 @@ it('10,000 blocked clients keep one receipt each while they pop, and none after 
   const producer = scene.connect();
   const clients = Array.from({ length: BLOCKED_CLIENTS }, () => scene.connect());
   const block = (): void => {
-    for (const client of clients) client.send('BLPOP', 'jobs', 0);
+    for (const client of clients) client.send('BLPOP', 'jobs', '0');
     scene.cluster.advance(1000);
     expect(fieldOf(scene, 'blocked_clients')[0]).toBe(BLOCKED_CLIENTS);
   };
@@ -65,7 +65,7 @@ it('a proxy that dies 1,000 times leaves only the receipts of its last lives', (
   const scene = durableShard();
   const lifeMs = 200;
   for (let death = 1; death <= DEATHS; death++) {
-    scene.connect().send('BLPOP', 'empty', 0);
+    scene.connect().send('BLPOP', 'empty', '0');
     const client = scene.connect();
     expect(client.call('INCR', 'n')).toBe(death);
     scene.cluster.advance(lifeMs);
