@@ -1,5 +1,8 @@
 // HSCAN, SSCAN and ZSCAN. A cursor is a position in the order of hashes, so an element that exists during the whole scan is returned, whatever
 // is added and removed meanwhile. Collections that OBJECT ENCODING calls small are returned at once.
+//
+// Each process has its own order. So a primary of a cluster puts a mark of its order above the position, and begins again at the cursor
+// of another primary. A replica keeps the mark as it is, or a client that alternates between replicas would never finish.
 
 import { Form, formOf, isLarge, scanPositionOf } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
@@ -10,6 +13,10 @@ import { scanOptions, writeScan } from './scan-options.ts';
 
 const POSITION_MAX = 2 ** 32 - 1;
 const NO_POSITION = -1;
+/** A cursor with a mark fits into a double. */
+const MARK_MAX = 2 ** 20 - 1;
+const MARK_UNIT = 2 ** 32;
+const NO_NAME: Uint8Array = new Uint8Array(0);
 
 type NameUser<Result> = (bytes: Uint8Array, start: number, end: number) => Result;
 
@@ -54,8 +61,9 @@ export function collectionScanCommand<Collection extends Scannable>(
       writeValue?.(collection, elements.writer);
       elements.count += writeValue === undefined ? 1 : 2;
     };
+    const { mark, from } = startOf(context, Number(cursor));
     const step: Step = {
-      from: Math.min(Number(cursor), POSITION_MAX),
+      from,
       count,
       visit: () => parts.withName(collection, addMatch),
     };
@@ -66,8 +74,22 @@ export function collectionScanCommand<Collection extends Scannable>(
     const next = isUnordered
       ? stepUnordered(collection, step, () => parts.withName(collection, positionOf))
       : stepInOrder(collection, step);
-    writeScan(reply, String(next), elements);
+    writeScan(reply, String(next === 0 ? 0 : mark * MARK_UNIT + next), elements);
   };
+}
+
+/** Where a step begins, and the mark of the next cursor; 0 for none. */
+function startOf(
+  { clusterRole, collections }: DataContext,
+  cursor: number,
+): { mark: number; from: number } {
+  const mark = Math.floor(cursor / MARK_UNIT);
+  if (clusterRole === null || mark > MARK_MAX)
+    return { mark: 0, from: Math.min(cursor, POSITION_MAX) };
+  const given = { mark, from: cursor % MARK_UNIT };
+  if (clusterRole === 'replica' || (mark === 0 && cursor > 0)) return given;
+  const own = 1 + (scanPositionOf(collections.probe, NO_NAME, 0, 0) % MARK_MAX);
+  return mark === own ? given : { mark: own, from: 0 };
 }
 
 /** Visits `count` elements from a position on. Elements with the same position come together: the next step could not tell them apart. */

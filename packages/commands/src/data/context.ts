@@ -104,6 +104,13 @@ export class DataContext {
     return this.server.ports.random;
   }
 
+  /** Null outside of a cluster. @internal */
+  get clusterRole(): 'primary' | 'replica' | null {
+    const { ports, availability } = this.server;
+    if (ports.cluster === null) return null;
+    return availability.isReplica ? 'replica' : 'primary';
+  }
+
   get expiry(): ElementExpiry {
     return this.server.dataset;
   }

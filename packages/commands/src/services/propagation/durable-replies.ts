@@ -41,7 +41,7 @@ export class DurableReplies {
   }
 
   get stallReason(): string {
-    return this.#port.stallReason;
+    return this.#port.stallReason || 'This shard does not serve at the moment';
   }
 
   get keepsKeys(): boolean {
@@ -67,6 +67,6 @@ export class DurableReplies {
 
   /** The error for a command on data while the shard is down; otherwise null. */
   refusal(command: Command): string | null {
-    return this.isDown && this.showsData(command) ? `CLUSTERDOWN ${this.#port.stallReason}` : null;
+    return this.isDown && this.showsData(command) ? `CLUSTERDOWN ${this.stallReason}` : null;
   }
 }
