@@ -82,12 +82,16 @@ it('sends commands without waiting, and writes the replies in their order', () =
 });
 
 it('repeats the read of a collection after one silent node, but not after two', () => {
-  const { send, router, take, replies } = start();
+  const { send, router, table, take, replies } = start();
   send(0, 'HGETALL a');
   router.lost(0, take(), true, true);
   router.wake(100);
-  expect(replies).toEqual([]);
+  // The same node counts once.
   router.lost(100, take(), true, true);
+  table.update([[{ start: 0, end: 16383, primary: node(2), replicas: [node(3)] }]]);
+  router.wake(200);
+  expect(replies).toEqual([]);
+  router.lost(200, take(), true, true);
   expect(replies).toEqual([expect.stringContaining('may have stopped the node')]);
 });
 

@@ -35,7 +35,8 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
   for (const { request } of waiting) host.router.suspend(request);
   for (const lost of requests) {
     if (writers.has(laneOf(lost.request))) continue;
-    if (ticket !== null && lost.wasSent) host.router.clear(lost.request);
+    if ((ticket !== null || link.refusesWrites) && lost.wasSent && lost.request.isRead)
+      host.router.clear(lost.request);
     report(lost);
   }
   if (ticket === null || waiting.length === 0) return;

@@ -96,6 +96,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   isOpen = true;
   /** When the node has shown a sign of life, or was sent a request while no other one was waiting. */
   activeMs: number;
+  /** The link has ended with a write in flight, whose outcome its receipts will show. */
+  awaitsReceipts = false;
   readonly scripts: LinkScripts;
   /** All requests have followed an ASK, and the node has owned no slot. Null before the first request. */
   isOnlyAsked: boolean | null = null;
@@ -458,8 +460,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   /** A transaction on a link without an observer has watched keys. A refusal ends the watch, so it cannot be sent again. */
-  #mayWait({ replyCount }: RoutedRequest, error: Uint8Array, start: number): boolean {
-    const isBatch = replyCount > 1;
+  #mayWait(request: RoutedRequest, error: Uint8Array, start: number): boolean {
+    const isBatch = request.replyCount > 1 && startsWith(request.bytes, MULTI_TEXT, request.start);
     // A durable shard replaces a primary whose disk fails.
     const isDurable = this.#receipts.ticket !== null || this.#receipts.refusesWrites;
     const isPassing =
@@ -503,7 +505,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   /**
    * Makes the node end a command that blocks. A reply that it has sent already still arrives, which {@link close} would lose.
-   * `onClosed` is called when no reply can come any more.
+   * `onClosed` is called when no reply can come any more, unless the link {@link awaitsReceipts}.
    */
   halfClose(onClosed: () => void): void {
     const timer = this.#host.time.after(HALF_CLOSED_MS_MAX, () => this.close());
@@ -538,15 +540,18 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.isOpen = false;
     this.#connection.destroy();
     this.#halfClosed?.timer.cancel();
-    this.#halfClosed?.onClosed();
     const requests = this.#requests;
     const { router, time } = this.#host;
     const isToBlame = this.#isSide && requests.requestCount() === 1;
     const hasStalled = this.hasStalled(time.monotonicMs());
     const wasDropped = this.#wasDropped;
+    const lost = this.#takeRequests();
+    const { ticket } = this.#receipts;
+    this.awaitsReceipts = ticket !== null && lost.some((one) => one.wasSent && !one.request.isRead);
+    if (!this.awaitsReceipts) this.#halfClosed?.onClosed();
     this.#host.linkBroke({
-      requests: this.#takeRequests(),
-      ticket: this.#halfClosed === null ? this.#receipts.ticket : null,
+      requests: lost,
+      ticket,
       refusesWrites: this.#receipts.refusesWrites,
       report: ({ request, wasSent }) => {
         const nowMs = time.monotonicMs();

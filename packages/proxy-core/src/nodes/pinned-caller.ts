@@ -24,6 +24,7 @@ export class PinnedCaller extends Caller {
   readonly #waiting: { resume: (reply: Uint8Array) => void };
   #link: NodeLink | null = null;
   #isReleased = false;
+  #isInterrupted = false;
 
   constructor(host: LinkHost, pool: LinkPool) {
     const waiting = { resume: (_reply: Uint8Array): void => undefined };
@@ -48,6 +49,8 @@ export class PinnedCaller extends Caller {
   }
 
   linkTo(node: ClusterNode): RequestLink {
+    // The receipts have shown that the interrupted command has not run.
+    if (this.#isInterrupted) this.#waiting.resume(NO_REPLY);
     if (this.#isReleased) return NO_LINK;
     const { lostReply } = this;
     const link = this.#link;
@@ -65,13 +68,14 @@ export class PinnedCaller extends Caller {
     time.soon(() => router.replied(time.monotonicMs(), request, reply, 0, reply.length));
   }
 
-  /** Ends a command that blocks, and releases the caller. The command returns {@link NO_REPLY}, unless the node has answered it. */
+  /** Ends a command that blocks, and releases the caller. The command returns {@link NO_REPLY}, unless it has a reply or a receipt. */
   interrupt(): void {
     if (this.#isReleased) return;
     this.#isReleased = true;
+    this.#isInterrupted = true;
     const { resume } = this.#waiting;
     if (this.#link?.isOpen) this.#link.halfClose(() => resume(NO_REPLY));
-    else resume(NO_REPLY);
+    else if (!this.#link?.awaitsReceipts) resume(NO_REPLY);
   }
 
   /** Closes the connection. The caller goes on, and gets another one if it may. */

@@ -307,6 +307,64 @@ describe('the proxy never guesses', () => {
   });
 });
 
+describe('a blocked client that has finished sending', () => {
+  it.each(['before', 'after'])('gets the element that it took, also %s a crash', (when) => {
+    const scene = durableShard();
+    const [producer, worker, idle] = [scene.connect(), scene.connect(), scene.connect()];
+    producer.call('DEL', 'jobs');
+    sendLines(scene, worker, ['BLPOP jobs 0']);
+    sendLines(scene, idle, ['BLPOP other 0']);
+    const finish = () => {
+      for (const client of [worker, idle]) client.connection.halfClose();
+      scene.cluster.advance(1);
+    };
+    FAULTS['the primary crashes before it replies'](scene, () => {
+      sendLines(scene, producer, ['RPUSH jobs a']);
+      if (when === 'before') finish();
+    });
+    if (when === 'after') {
+      scene.cluster.advance(1);
+      finish();
+    }
+    expect([producer.next(), worker.next()]).toEqual([1, ['jobs', 'a']]);
+    expect(() => idle.next()).toThrow('closed');
+    expect(last(producer, 'RPUSH other b', 'LLEN other')).toBe(1);
+  });
+});
+
+it.each([
+  ['HSCAN', (i) => ['HSET', 'c', `${i}`, 'x'], {}],
+  ['SSCAN', (i) => ['SADD', 'c', `m${i}`], {}],
+  ['ZSCAN', (i) => ['ZADD', 'c', '0.5', `${i}`], { reads: 'roundRobin' }],
+])('%s returns every element through a failover', (scan, add, settings) => {
+  const scene = durableShard(settings);
+  const client = scene.connect();
+  for (let i = 0; i < 600; i++) client.send(...add(i));
+  for (let i = 0; i < 600; i++) client.next();
+  const seen = new Set();
+  let cursor = '0';
+  for (let step = 0; step === 0 || cursor !== '0'; step++) {
+    expect(step).toBeLessThan(12);
+    if (step === 3) scene.cluster.nodes[0].kill();
+    const [next, elements] = client.call(scan, 'c', cursor, 'COUNT', '100');
+    for (const one of elements) if (one !== 'x' && one !== '0.5') seen.add(one);
+    cursor = next;
+  }
+  expect(seen.size).toBe(600);
+});
+
+it('WAIT waits for a primary that has too few replicas', () => {
+  const scene = durableShard();
+  const client = scene.connect();
+  client.call('INCR', 'n');
+  const require = (count) => scene.cluster.call(0, 'CONFIG', 'SET', 'min-replicas-to-write', count);
+  require('3');
+  sendLines(scene, client, ['WAIT 1 100']);
+  scene.cluster.advance(500);
+  require('1');
+  expect(client.next()).toBeGreaterThan(0);
+});
+
 describe('a link gets receipts', () => {
   it('when its shard turns durable writes on', () => {
     const scene = durableShard();

@@ -56,6 +56,8 @@ const BLOCKED_MS_MIN = 250;
 const BLAMES_MAX = 4;
 /** The error for a write whose connection broke. */
 export const LOST = 'ERR connection to the node lost, the command may have been executed';
+/** The cursor of one node means something else at another. */
+const HAS_CURSOR: ReadonlySet<string | undefined> = new Set(['hscan', 'sscan', 'zscan']);
 const encoder = new TextEncoder();
 
 const RULES: OptionRules<RouterOptions> = {
@@ -310,13 +312,14 @@ export class RequestRouter {
     this.#effects.refresh(lane.node ?? undefined);
     if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
     const hazard = command === null ? pending.hazard : hazardOf(command);
-    if (wasSent && hasStalled && !(isCleared && this.#hasSurvived(pending))) {
+    if (wasSent && hasStalled && !this.#hasSurvived(pending, isCleared)) {
       pending.stallCount++;
       pending.stalledAt = lane.node;
     }
-    const isSuspect = isCleared
-      ? mayHaveStoppedTwo(hazard, pending.stallCount, pending.clearedCount)
-      : mayHaveStoppedNode(hazard, pending.stallCount);
+    const isSuspect =
+      isCleared || (pending.clearedCount > 0 && hazard !== 'crash')
+        ? mayHaveStoppedTwo(hazard, pending.stallCount, pending.clearedCount)
+        : mayHaveStoppedNode(hazard, pending.stallCount);
     if (wasSent && !isRead && !isCleared) {
       this.#failOvertaken(lane, pending);
       this.#fail(pending, LOST);
@@ -330,11 +333,12 @@ export class RequestRouter {
   }
 
   /**
-   * Whether a silent node does not count as one that a cleared request has stopped: each node counts once. A write is cleared only
+   * Whether a silent node does not count as one that a request has stopped: each node counts once. A write is cleared only
    * after its shard has answered, so the table shows whether the node is still the primary.
    */
-  #hasSurvived({ lane, slot, isRead, stalledAt }: PendingRequest): boolean {
-    return lane.node === stalledAt || (!isRead && this.#table.shardOf(slot)?.primary === lane.node);
+  #hasSurvived({ lane, slot, isRead, stalledAt }: PendingRequest, isCleared: boolean): boolean {
+    if (lane.node === stalledAt) return true;
+    return isCleared && !isRead && this.#table.shardOf(slot)?.primary === lane.node;
   }
 
   /** The time of the last `wake` effect has come. */
@@ -400,11 +404,11 @@ export class RequestRouter {
   }
 
   /** The node for a request without ASK. Null if the slot has no known owner. */
-  #nodeFor({ lane, slot, isRead, needsPrimary }: PendingRequest): ClusterNode | null {
+  #nodeFor({ lane, slot, isRead, needsPrimary, command }: PendingRequest): ClusterNode | null {
     const shard = this.#table.shardOf(slot);
     if (shard === null) return null;
     if (this.#reads === 'primary' || !isRead || needsPrimary) return shard.primary;
-    if (lane.client.needsPrimary) return shard.primary;
+    if (lane.client.needsPrimary || HAS_CURSOR.has(command?.fullName)) return shard.primary;
     // A read need not wait for requests that are in flight to another node of the shard.
     return lane.inFlight > 0 ? lane.node : readerOf(shard, this.#reads, this.#zone);
   }
