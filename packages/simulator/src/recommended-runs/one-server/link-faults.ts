@@ -12,6 +12,11 @@ function linksOf(world: ClusterWorld): VirtualSocket[] {
   );
 }
 
+/** Whether the proxy has a connection to a process that has lost its power. The proxy learns of that only when it writes. */
+export function hasDeadLinks(world: ClusterWorld): boolean {
+  return linksOf(world).some(({ peer }) => peer.process.isOver);
+}
+
 /** Holds all replies to the proxy back. The returned function resets the connections, so those replies never arrive. */
 export function loseReplies(world: ClusterWorld): () => void {
   const links = linksOf(world);

@@ -10,6 +10,7 @@ import type { Observer, SimNode } from '../../world/contract.ts';
 import { APPLICATION_PREFIX, tagOf } from '../../world/keys.ts';
 import type { SimulatedNode } from '../../world/simulated-node.ts';
 import type { Scene } from '../scene.ts';
+import { hasDeadLinks } from './link-faults.ts';
 
 /** The proxy's default of `retry-seconds`. */
 export const RETRY_MS = 20_000;
@@ -33,7 +34,7 @@ interface Shard {
   /** When each term has begun. */
   readonly termsMs: number[];
   emptyStarts: number;
-  /** It has started empty, and has not served steadily since. */
+  /** It has started empty, and has not served steadily since, or the proxy may still write to a process from before. */
   isNew: boolean;
 }
 
@@ -94,7 +95,8 @@ export class Outages implements Observer {
 
   /** Whether a premise has failed at some moment since that time. */
   hasFailedSince(slot: number, sinceMs: number): boolean {
-    return this.#shardOf(slot).outageMs >= sinceMs;
+    const { isNew, outageMs } = this.#shardOf(slot);
+    return isNew || outageMs >= sinceMs;
   }
 
   /** S8, for the replies to commands that were sent at that time. Null stands for a connection that the proxy has closed. */
@@ -126,7 +128,7 @@ export class Outages implements Observer {
     shard.isProbeAnswered = false;
     if (nowMs - (shard.servingSinceMs ?? nowMs) >= STEADY_MS) {
       shard.steadyMs = nowMs;
-      shard.isNew = false;
+      shard.isNew &&= hasDeadLinks(world);
     }
     if (shard.isNew || nowMs - shard.steadyMs >= RETRY_MS - PROBE_EVERY_MS) shard.outageMs = nowMs;
     const primary = primaryOf(world, slot);
