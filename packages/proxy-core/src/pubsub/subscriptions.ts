@@ -24,6 +24,7 @@ import { all, delay, startTask, type Task, waitFor } from '../runtime/task.ts';
 import { GAP, Interruptions } from './interruptions.ts';
 import { kindOfMessage } from './key-events.ts';
 import { firstError, LinkChanges } from './link-changes.ts';
+import { covers } from './message-position.ts';
 import { RepeatedMessages } from './repeated-messages.ts';
 import { UNREAD_MESSAGES_MAX } from './subscription.ts';
 import { SubscriptionLink, type SubscriptionListener } from './subscription-link.ts';
@@ -52,6 +53,8 @@ interface Duty {
   readonly ended: LinkChanges;
   /** Whether a subscription that ends here is still wanted. */
   isLeft: boolean;
+  /** Whether such a subscription has numbered messages. */
+  leavesNumbers: boolean;
   passesMessages: boolean;
   passesEvents: boolean;
 }
@@ -188,6 +191,10 @@ export class Subscriptions implements PrimariesWatcher {
     while (!this.#isClosed) {
       this.#leaveReplaced();
       const plan = this.#plan();
+      // The table may not list the successor as a replica of the leader. A subscription that began there anew would miss messages.
+      const left = plan?.filter(({ leavesNumbers }) => leavesNumbers) ?? [];
+      for (const { link } of left) link.close();
+      if (left.length > 0) continue;
       if (plan === null && cluster.obstacleOf(null)?.isLasting) return cluster.noNodeError;
       const error = plan === null ? cluster.noNodeError : yield* this.#settleDoubts(plan);
       if (error === null || !TEMPORARY.test(error)) {
@@ -387,6 +394,7 @@ function newDuty(link: SubscriptionLink): Duty {
     begun,
     ended,
     isLeft: false,
+    leavesNumbers: false,
     passesMessages: false,
     passesEvents: false,
   };
@@ -397,5 +405,8 @@ function assign(duty: Duty, key: string, group: number, duties: readonly Duty[])
   const belongs = duties.includes(duty);
   if (belongs === duty.link.subscriptions.has(key)) return;
   (belongs ? duty.begun : duty.ended).add(key, group);
-  duty.isLeft ||= !belongs && duties.length > 0;
+  if (belongs || duties.length === 0) return;
+  const { position } = duty.link;
+  duty.isLeft = true;
+  duty.leavesNumbers ||= position !== null && covers(position, key);
 }

@@ -1,7 +1,8 @@
 // A subscriber of the proxy gets each acknowledged message of a durable shard once and in order, or is disconnected.
 
-import { keySlot } from '@slotmesh/crc16-slots';
-import { describe, expect, it } from 'vitest';
+import { keyForSlot, keySlot } from '@slotmesh/crc16-slots';
+import { SlotTable } from '@slotmesh/router';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CACHE, DurableScene, heard, Publisher, STORE } from '../support/durable-messages.ts';
 import type { VirtualClient } from '../support/virtual-proxy.ts';
 
@@ -189,6 +190,35 @@ describe('a subscriber that resumes', () => {
       for (const name of ['secret', 'b']) scene.cluster.call(successor, 'PUBLISH', name, name);
     });
     expect(heard(subscriber)).toEqual(['b']);
+  });
+
+  it('follows a successor that the table knows only from a redirection', () => {
+    const scene = new DurableScene();
+    const { cluster } = scene;
+    const writer = scene.subscriber('SET a 1');
+    const before = new Set(cluster.network.sockets);
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const link = [...cluster.network.sockets].findLast(
+      (one) => !before.has(one) && one.process === scene.proxy.process && one.isOpener,
+    )!;
+    const publisher = directPublisher(scene);
+    const { update } = SlotTable.prototype;
+    const spy = vi.spyOn(SlotTable.prototype, 'update');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(function (this: SlotTable) {
+      const [{ address: host, port }] = cluster.nodes;
+      const primary = { id: '', host, port, hostname: '' };
+      return update.call(this, [[{ start: 0, end: 16383, primary, replicas: [] }]]);
+    });
+    cluster.advance(4000);
+    spy.mockImplementation(() => false);
+    link.held = [];
+    FAULTS['a manual failover'](scene, 0);
+    expect(writer.call('SET', keyForSlot(16383), '1')).toBe('OK');
+    cluster.advance(50);
+    spy.mockRestore();
+    cluster.network.releaseEnd(link);
+    finish(scene, publisher, subscriber);
   });
 
   it('loses nothing when only its connection breaks', () => {
