@@ -9,6 +9,7 @@ import { Server } from 'socket.io';
 import { io as connect } from 'socket.io-client';
 import { until } from '../../../../../scripts/testing/eventually.ts';
 import {
+  CHANNEL_TAG,
   IS_SHARDED,
   Ledger,
   onError,
@@ -23,7 +24,9 @@ async function startServer(): Promise<Server> {
     [1, 2].map(() => createClient({ url: REDIS_URL }).on('error', onError).connect()),
   );
   const http = createServer();
-  const adapter = (IS_SHARDED ? createShardedAdapter : createAdapter)(publisher, subscriber);
+  const adapter = IS_SHARDED
+    ? createShardedAdapter(publisher, subscriber, { channelPrefix: CHANNEL_TAG })
+    : createAdapter(publisher, subscriber);
   const server = new Server(http, { adapter });
   await once(http.listen(0, '127.0.0.1'), 'listening');
   return server;
