@@ -1,6 +1,7 @@
 // The premises of S8 and S10: when a client of the proxy may get an error. A probe at each primary shows when its shard has served,
 // so the proxy's own view decides nothing.
 
+import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
 import { InvariantError } from '../../invariants/invariant.ts';
@@ -17,6 +18,8 @@ export const RETRY_MS = 20_000;
 const PROBE_EVERY_MS = 500;
 /** The proxy pauses for up to a second between two attempts. So a shard has returned only when it has served for this long. */
 const STEADY_MS = 2000;
+/** The proxy follows a cluster with new ids after 10 seconds of silence, and then pauses once more. */
+const OTHER_CLUSTER_MS = 12_000;
 /** A full memory and a wrong type give these errors at one server too. */
 const TRUE_ERROR = /\b(OOM|WRONGTYPE) /;
 /** The proxy cannot tell whether a script or a slow read has stopped its node. So it gives up after two primaries have been replaced. */
@@ -42,6 +45,9 @@ export class Outages implements Observer {
   readonly #scene: Scene;
   /** By the slot that clients use. */
   readonly #shards = new Map<number, Shard>();
+  #hasServed = false;
+  /** Until this time, the proxy may wait for a cluster whose founding was given up. */
+  #refoundedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -88,6 +94,12 @@ export class Outages implements Observer {
     }
   }
 
+  /** Nodes that give a founding up take new ids, and found another cluster. */
+  executed(_node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
+    if (ok && command.kind === 'reset' && command.hard && !this.#hasServed)
+      this.#refoundedUntilMs = this.#scene.world.nowMs + OTHER_CLUSTER_MS;
+  }
+
   /** How often the cache of this slot has started empty. */
   emptyStartsOf(slot: number): number {
     return this.#shardOf(slot).emptyStarts;
@@ -96,7 +108,7 @@ export class Outages implements Observer {
   /** Whether a premise has failed at some moment since that time. */
   hasFailedSince(slot: number, sinceMs: number): boolean {
     const { isNew, outageMs } = this.#shardOf(slot);
-    return isNew || outageMs >= sinceMs;
+    return isNew || Math.max(outageMs, this.#refoundedUntilMs - RETRY_MS) >= sinceMs;
   }
 
   /** S8, for the replies to commands that were sent at that time. Null stands for a connection that the proxy has closed. */
@@ -128,6 +140,7 @@ export class Outages implements Observer {
     shard.isProbeAnswered = false;
     if (nowMs - (shard.servingSinceMs ?? nowMs) >= STEADY_MS) {
       shard.steadyMs = nowMs;
+      this.#hasServed = true;
       shard.isNew &&= hasDeadLinks(world);
     }
     if (shard.isNew || nowMs - shard.steadyMs >= RETRY_MS - PROBE_EVERY_MS) shard.outageMs = nowMs;
