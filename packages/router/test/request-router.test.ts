@@ -95,6 +95,18 @@ it('repeats the read of a collection after one silent node, but not after two', 
   expect(replies).toEqual([expect.stringContaining('may have stopped the node')]);
 });
 
+it('repeats a read that has overtaken a refused write', () => {
+  const { send, reply, router, replies, sentNow } = start();
+  send(0, 'INCR a');
+  send(0, 'GET a');
+  reply(0, '-CLUSTERDOWN down', '+0');
+  expect([replies, sentNow()]).toEqual([[], []]);
+  router.wake(100);
+  reply(100, ':1');
+  reply(100, '+1');
+  expect(replies).toEqual([':1', '+1']);
+});
+
 it('tries a node that is loading with one command, and then sends the others', () => {
   const { send, reply, router, wakes, replies, sentNow, refreshes } = start();
   for (const key of ['{a}1', '{a}2', '{a}3']) send(0, `GET ${key}`);
