@@ -51,6 +51,10 @@ class FakeNode {
           socket.write('*2\r\n$4\r\npong\r\n$0\r\n\r\n');
           continue;
         }
+        if (name === 'hello') {
+          socket.write('-ERR Syntax error in HELLO option\r\n');
+          continue;
+        }
         this.asked.push(name);
         if (name === 'sunsubscribe') this.send('tick');
         socket.write(`*3\r\n$${name.length}\r\n${name}\r\n$1\r\n${CHANNEL}\r\n:1\r\n`);
@@ -101,7 +105,7 @@ it('begins on the new node before it ends on the old one', async () => {
   const heard: string[] = [];
   const subscriptions = new Subscriptions({
     connection: { destroy: () => heard.push('disconnected') },
-    access: { greeting: { bytes: new Uint8Array(0), replyCount: 0 } },
+    access: { greeting: { bytes: new Uint8Array(0), replyCount: 0 }, protocol: 2 },
     memory: new ClientMemory(new MemoryBudget()),
     proxy: {
       cluster: {

@@ -31,7 +31,7 @@ it('notices that a node ends a subscription right after it has begun', async () 
   const node = createServer((socket) => {
     socket.once('data', () => {
       socket.write(
-        `${reply('ssubscribe', 1)}*2\r\n$4\r\npong\r\n$0\r\n\r\n${reply('sunsubscribe', 0)}`,
+        `-ERR no such option of HELLO\r\n${reply('ssubscribe', 1)}*2\r\n$4\r\npong\r\n$0\r\n\r\n${reply('sunsubscribe', 0)}`,
       );
     });
   });
@@ -49,6 +49,7 @@ it('notices that a node ends a subscription right after it has begun', async () 
       NODE_HOST,
       new ClusterNode('127.0.0.1', port),
       greeting,
+      2,
       listener,
     );
     startTask(
