@@ -1,10 +1,15 @@
 // Hot path: per transaction and per script. Makes one reply of the replies to several commands that were sent together.
 
-import { refusalOf } from '@slotmesh/router';
+import { type RoutedRequest, refusalOf } from '@slotmesh/router';
 import { concatBytes, startsWith, utf8Bytes } from '../runtime/bytes.ts';
 
 const MINUS = 0x2d;
 const ABORTED = '-EXECABORT Transaction discarded because of: ';
+
+/** Whether the request is a batch that begins with MULTI. */
+export function isTransaction({ replyCount, bytes, start }: RoutedRequest): boolean {
+  return replyCount > 1 && startsWith(bytes, '*1\r\n$5\r\nMULTI\r\n', start);
+}
 
 /** Collects the replies to one batch at a time. */
 export class BatchReplies {

@@ -9,6 +9,7 @@ import { RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
 import type { RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
 import { startsWith } from '../runtime/bytes.ts';
+import { isTransaction } from './batch-replies.ts';
 
 const PLUS = 0x2b;
 /** A read acknowledges earlier replies only beyond one of these. A write always does, so that its note repeats none of them. */
@@ -29,6 +30,11 @@ export function lacksReceipts(bytes: Uint8Array, start: number): boolean {
   return startsWith(bytes, CLOSED, start);
 }
 
+function isUnit(request: RoutedRequest): boolean {
+  const { command } = request;
+  return command === null ? isTransaction(request) : (command.flags & CommandFlag.script) !== 0;
+}
+
 export class LinkReceipts {
   /** Names the receipts of the commands in flight. Null if there are none. */
   ticket: string | null = null;
@@ -41,12 +47,12 @@ export class LinkReceipts {
   #acknowledged = 0;
   #receivedBytes = 0;
 
-  /** Whether OPEN has to precede the request. A script that only reads is included, because receipts allow it a second attempt. */
-  mustOpen({ isRead, command }: RoutedRequest): boolean {
+  /** Whether OPEN has to precede the request. A script or a transaction that only reads is included: receipts allow it a second attempt. */
+  mustOpen(request: RoutedRequest): boolean {
     const state = this.#state;
     if (state === 'answered' || state === 'opening') return false;
-    const isScript = command !== null && (command.flags & CommandFlag.script) !== 0;
-    if (isRead && state !== 'refused' && !(isScript && state === 'new')) return false;
+    if (request.isRead && state !== 'refused' && !(state === 'new' && isUnit(request)))
+      return false;
     this.#state = 'opening';
     return true;
   }

@@ -34,7 +34,14 @@ import type {
 } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
 import type { Turn } from '../runtime/turn.ts';
-import { BatchReplies, batchError, causeOf, lacksDisk, lacksReplicas } from './batch-replies.ts';
+import {
+  BatchReplies,
+  batchError,
+  causeOf,
+  isTransaction,
+  lacksDisk,
+  lacksReplicas,
+} from './batch-replies.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
 import { LinkScripts } from './link-scripts.ts';
@@ -46,7 +53,6 @@ const MINUS = 0x2d;
 const GREATER = 0x3e;
 const ASKING: Uint8Array = encodeCommand(['ASKING']);
 const MULTI: Uint8Array = encodeCommand(['MULTI']);
-const MULTI_TEXT = '*1\r\n$5\r\nMULTI\r\n';
 const EXEC: Uint8Array = encodeCommand(['EXEC']);
 const PING: Uint8Array = encodeCommand(['PING']);
 const READWRITE: Uint8Array = encodeCommand(['READWRITE']);
@@ -366,8 +372,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const { firstError, firstErrorAt } = this.#batch;
     if (firstError === null) this.#replied(nowMs, request, bytes, start, end);
     else {
-      const isTransaction = startsWith(request.bytes, MULTI_TEXT, request.start);
-      const isAborted = isTransaction || startsWith(bytes, '-EXECABORT ', start);
+      const isAborted = isTransaction(request) || startsWith(bytes, '-EXECABORT ', start);
       const error = batchError(firstError, firstErrorAt, isAborted);
       this.#replied(nowMs, request, error, 0, error.length);
     }
@@ -461,7 +466,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   /** A transaction on a link without an observer has watched keys. A refusal ends the watch, so it cannot be sent again. */
   #mayWait(request: RoutedRequest, error: Uint8Array, start: number): boolean {
-    const isBatch = request.replyCount > 1 && startsWith(request.bytes, MULTI_TEXT, request.start);
+    const isBatch = isTransaction(request);
     // A durable shard replaces a primary whose disk fails.
     const isDurable = this.#receipts.ticket !== null || this.#receipts.refusesWrites;
     const isPassing =

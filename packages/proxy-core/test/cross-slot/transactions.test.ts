@@ -100,8 +100,6 @@ describe('after its first part', () => {
   ] as const)('a part that fails is reported as %s, and stops the rest', (outcome, fault) => {
     const scene = split(0, 1);
     const client = scene.connect();
-    // The first write of a link is not sent to a silent node.
-    client.call('DEL', 'a');
     send(client, 'SET b 1', 'SET c 1', 'SET a 1', 'DEL b c');
     untilWritten(scene, 0);
     scene.cluster.nodes[2][fault]();
