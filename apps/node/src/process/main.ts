@@ -128,11 +128,7 @@ async function start(commandLine: Start): Promise<void> {
         showsLogo: showsLogo(nodeConfig),
         onListening,
         // SHUTDOWN may come before the start has ended.
-        onEnd: () => {
-          // The folder may have been deleted and made again.
-          if (node?.hasLostFiles === false) markStoreFolder(nodeConfig, log);
-          process.exit(node?.hasLostFiles ? 1 : 0);
-        },
+        onEnd: () => process.exit(node?.hasLostFiles ? 1 : 0),
         onRestart: (delayMs) => new NodeTime().after(delayMs, restart),
       });
       markStoreFolder(nodeConfig, log);
@@ -144,6 +140,8 @@ async function start(commandLine: Start): Promise<void> {
       startNode(reread).catch((error) => endAfterFailedStart(log, error));
     };
     await startNode(config);
+    // The folder may have been deleted and made again.
+    process.once('exit', (code) => code === 0 && markStoreFolder(node.config, log));
     process.stdout.write(restVariables(config, commandLine.options));
     if (!isDaemon()) endWithParent(() => endOrderly(node, 'SIGTERM'));
     supervisor?.ready();
