@@ -74,7 +74,7 @@ export class DurableScene extends VirtualProxy {
     return client;
   }
 
-  /** Until the returned function is called, the proxy stands still. */
+  /** The proxy stalls until the returned function is called. */
   pauseProxy(): () => void {
     this.proxy.process?.pause();
     return () => {

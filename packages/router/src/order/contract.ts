@@ -9,7 +9,7 @@ import type { SlotTable } from '../slots/slot-table.ts';
 import type { Blocking, RoutedClient } from './lane.ts';
 import type { WriteReply } from './reply-queue.ts';
 
-/** A command on its way to a node. */
+/** A command that the router sends to a node. */
 export interface RoutedRequest {
   readonly client: RoutedClient;
   readonly slot: number;

@@ -114,7 +114,7 @@ export class Receipts {
     const { ports, pause, waiting, durableReplies, availability } = this.#parts;
     const era = this.#era;
     const isOpened = era !== null && this.#isServing && availability.fileFailure === null;
-    // A manual failover waits until the stream stands still.
+    // A manual failover waits until the replication offset stops growing.
     if (isOpened && pause.mode !== null) {
       waiting.holdBack(session, args, UNTIL_PAUSE_ENDS);
       return;
