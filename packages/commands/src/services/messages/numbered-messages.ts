@@ -158,9 +158,7 @@ export class NumberedMessages {
   }
 
   #awaitMembers(session: Session): void {
-    const replication = this.#server.replication!;
-    (session.caller ?? session).awaitedOffset = replication.offset + 1;
-    replication.requestAcks();
+    this.#server.durableReplies!.awaitMembers(session.caller ?? session);
   }
 
   #position(number: number): MessagePosition {
