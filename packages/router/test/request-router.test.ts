@@ -262,3 +262,19 @@ it('follows the redirection that ends an outage, however late it comes', () => {
   reply(2000, '-MOVED 3300 h:1');
   expect(replies).toEqual(['-CLUSTERDOWN slot 3300 was redirected too often']);
 });
+
+it.each([
+  ['a read', 'GET a', '-CLUSTERDOWN later', 'SET a 1', '-OOM no memory'],
+  ['a write', 'DEL a', '-CLUSTERDOWN later', 'GET a', '+old'],
+  ['a redirected write', 'DEL a', '-MOVED 15495 h:1', 'SET a 1', '-OOM no memory'],
+])('sends %s again that only a command without an effect has overtaken', (_what, ...lines) => {
+  const [first, refusal, second, dropped] = lines;
+  const { send, reply, replies, router, sentNow } = start();
+  send(0, first);
+  send(0, second);
+  reply(0, refusal, dropped);
+  router.wake(1000);
+  reply(1000, '+first');
+  reply(1000, '+second');
+  expect([replies, sentNow()]).toEqual([['+first', '+second'], []]);
+});

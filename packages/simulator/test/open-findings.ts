@@ -13,12 +13,4 @@ export interface OpenFinding {
   readonly known: string;
 }
 
-export const OPEN_FINDINGS: readonly OpenFinding[] = [
-  {
-    seed: 788_000_122,
-    settings: { judge: 'durable', configured: true, inlineWrites: false },
-    invariant: 'N4',
-    known:
-      'MEET joins two clusters with durable writes. A small shard loses all its slots in gossip before it can claim them back, so its primary becomes a replica of another shard. Its record still has the slots, so no node serves them.',
-  },
-];
+export const OPEN_FINDINGS: readonly OpenFinding[] = [];

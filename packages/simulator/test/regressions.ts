@@ -109,6 +109,11 @@ const BUGS: readonly Regression[] = [
     what: 'Q9: after a start, a loaded migration hid the keys of own slots until the next tick',
   },
   {
+    seed: 788_000_122,
+    settings: { judge: 'durable', configured: true },
+    what: 'W1: a primary lost its slots and its record before it had led, and never saved its keys',
+  },
+  {
     seed: 788_000_217,
     settings: { judge: 'durable', configured: true },
     what: 'L7: an inherited migration hid its keys for ever, because the shard owned some of its slots',

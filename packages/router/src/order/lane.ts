@@ -137,8 +137,6 @@ export class Lane {
   stuckSinceMs: number | null = null;
   /** Whether a refused request must not be executed after one that is in flight. */
   isOrderAtRisk = false;
-  /** Whether the reads in flight are sent again, because their node has refused an earlier write and serves reads. */
-  repeatsReads = false;
   /** Whether requests are sent one at a time: after an interruption or a request that goes alone, until the owner of the slot has executed one. */
   isCareful = false;
   #last: PendingRequest | null = null;

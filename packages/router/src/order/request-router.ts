@@ -8,7 +8,7 @@
 // one must not be executed after that, so the client gets an error. The same is true if the later one is a write whose
 // connection broke. There are three exceptions:
 // - Both requests only read.
-// - The later one only reads or has found no memory, and the write was not redirected. The later reply is dropped, and both are sent again.
+// - The later one has had no effect: it only reads, or has found no memory. Its reply is dropped, and both are sent again.
 // - ASK for a command with one key. The node does not have this key, but it has executed the later one, which therefore
 //   concerns other keys.
 //
@@ -185,7 +185,7 @@ export class RequestRouter {
   ): void {
     const refusal = bytes[start] === MINUS ? refusalOf(bytes, start, end) : null;
     const pending = request as PendingRequest;
-    const isRepeated = pending.lane.repeatsReads && hasNotRun(pending, bytes, start, end);
+    const isRepeated = overtakesAny(pending) && hasNotRun(pending, bytes, start, end);
     if (refusal === null && !isRepeated) {
       this.executed(nowMs, request, bytes, start, end);
       return;
@@ -248,7 +248,7 @@ export class RequestRouter {
   #noteExecuted(request: PendingRequest): boolean {
     const { lane } = request;
     lane.inFlight--;
-    if (lane.repeatsReads && request.isRead) return false;
+    if (request.isRead && overtakesAny(request)) return false;
     if (!request.isAsking) lane.isCareful = false;
     if (request === lane.first) lane.stuckSinceMs = null;
     this.#failOvertaken(lane, request);
@@ -362,7 +362,6 @@ export class RequestRouter {
       if (lane.inFlight > 0 || nowMs < lane.retryMs) return;
       lane.isInterrupted = false;
       lane.isOrderAtRisk = false;
-      lane.repeatsReads = false;
       lane.isCareful = true;
       lane.next = lane.first;
       if (lane.client.hasLeft && lane.isDelayed) {
@@ -457,7 +456,6 @@ export class RequestRouter {
     request.needsPrimary = true;
     lane.isInterrupted = true;
     if (!isForOtherKeys(request)) lane.isOrderAtRisk = true;
-    if (!request.isRead && !isRedirection) lane.repeatsReads = true;
     if (request !== lane.first) return true;
     lane.retryMs = nowMs + delayMs;
     lane.isDelayed = delayMs > 0;
@@ -471,7 +469,7 @@ export class RequestRouter {
   #failOvertaken(lane: Lane, executed: PendingRequest): void {
     if (!lane.isOrderAtRisk) return;
     for (let one = lane.first; one !== executed && one !== null; one = one.nextInLane) {
-      if (!isForOtherKeys(one) && !(one.isRead && executed.isRead)) {
+      if (mustPrecede(one, executed)) {
         this.#fail(
           one,
           `TRYAGAIN slot ${lane.slot} refused this command, and a later one was executed first`,
@@ -490,6 +488,21 @@ export class RequestRouter {
     if (request.onReply === null) request.answer(bytes, start, end);
     else request.onReply(bytes, start, end);
   }
+}
+
+/** Whether a refused request may not be executed after a later one. */
+function mustPrecede(refused: PendingRequest, later: PendingRequest): boolean {
+  return !isForOtherKeys(refused) && !(refused.isRead && later.isRead);
+}
+
+/** Whether the node has refused a request that must precede this one. */
+function overtakesAny(request: PendingRequest): boolean {
+  const { lane } = request;
+  if (!lane.isOrderAtRisk) return false;
+  for (let one = lane.first; one !== request && one !== null; one = one.nextInLane) {
+    if (mustPrecede(one, request)) return true;
+  }
+  return false;
 }
 
 /** Whether an error that is no refusal shows that the request has had no effect. A script can return any error after it has written. */
