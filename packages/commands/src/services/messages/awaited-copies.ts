@@ -2,28 +2,30 @@
 // subscribers. That copy can arrive after this node has taken over, and must not get a second number. Messages on the bus have no ids,
 // so a copy is known by a hash.
 
+import { Crc64 } from '@slotmesh/kernels/internal';
+
 /** A leader has more messages in flight only in a flood. */
 const AWAITED_MAX = 16_384;
-/** Of a longer text, only this many bytes at each end are hashed. */
-const HASHED_BYTES = 128;
-const FNV_PRIME = 0x01000193;
+/** The bits of the checksum's upper half that fit into a number beside its lower half. */
+const HIGH_BITS = 0xf_ffff;
 
 export class AwaitedCopies {
-  readonly #hashes = new Int32Array(AWAITED_MAX);
+  readonly #hashes = new Float64Array(AWAITED_MAX);
+  readonly #crc = new Crc64();
   /** Counts of hashes: those that are done with, and all. */
   #first = 0;
   #end = 0;
 
   /** The stream has brought this message. */
   expect(channel: Uint8Array, text: Uint8Array): void {
-    this.#hashes[this.#end++ % AWAITED_MAX] = hashOf(channel, text);
+    this.#hashes[this.#end++ % AWAITED_MAX] = this.#hashOf(channel, text);
     this.#first = Math.max(this.#first, this.#end - AWAITED_MAX);
   }
 
   /** Whether a message of the bus is an awaited copy. Copies keep their order, so earlier ones are not awaited any more then. */
   take(channel: Uint8Array, text: Uint8Array): boolean {
     if (this.#first === this.#end) return false;
-    const hash = hashOf(channel, text);
+    const hash = this.#hashOf(channel, text);
     for (let i = this.#first; i < this.#end; i++) {
       if (this.#hashes[i % AWAITED_MAX] !== hash) continue;
       this.#first = i + 1;
@@ -31,18 +33,15 @@ export class AwaitedCopies {
     }
     return false;
   }
-}
 
-function hashOf(channel: Uint8Array, text: Uint8Array): number {
-  return mix(mix(0, channel), text);
-}
-
-function mix(seed: number, bytes: Uint8Array): number {
-  const { length } = bytes;
-  let hash = Math.imul(seed ^ length, FNV_PRIME);
-  for (let at = 0; at < length; at++) {
-    if (at === HASHED_BYTES) at = Math.max(at, length - HASHED_BYTES);
-    hash = Math.imul(hash ^ bytes[at], FNV_PRIME);
+  #hashOf(channel: Uint8Array, text: Uint8Array): number {
+    const crc = this.#crc;
+    crc.reset();
+    // The length marks where the channel ends.
+    crc.low = channel.length;
+    crc.update(channel);
+    crc.high ^= text.length;
+    crc.update(text);
+    return (crc.high & HIGH_BITS) * 2 ** 32 + (crc.low >>> 0);
   }
-  return hash;
 }
