@@ -331,6 +331,12 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#gossip.noteOwnChange(true);
   }
 
+  /** Gives this primary a new shard id, which its replicas inherit. @internal */
+  renewShardId(): void {
+    this.#gossip.renewShardId();
+    this.#gossip.noteOwnChange(true);
+  }
+
   /** Gives slots of this primary to another one, or to `NO_NODE`. Their keys stay. The caller knows that they are not this node's. */
   yieldSlots(slots: SlotSet, owner: NodeIndex, effects: EffectSink<ClusterEffect>): void {
     if (owner === NO_NODE) this.topology.unassignSlots(slots);

@@ -93,6 +93,33 @@ describe('a shard with durable writes', () => {
     expect(stale).not.toContain(null);
   });
 
+  it.each([P, 1])(
+    'keeps its record if another shard has its shard id, and gossip takes all slots of node %i',
+    (loser) => {
+      const cluster = new DurableCluster({ replicas: 1, isOn: false });
+      const topologyOf = (node: number) => cluster.nodes[node].server.cluster!.topology;
+      topologyOf(1).setShardId(topologyOf(1).self, String(cluster.ask(P, 'CLUSTER MYSHARDID')));
+      for (const node of [P, 1])
+        cluster.until(() => cluster.ask(node, 'CLUSTER DURABLE ON') === 'OK');
+      cluster.advance(5000);
+      const key = loser === P ? 'b' : 'c';
+      expect(cluster.ask(loser, `SET ${key} 1`)).toBe('OK');
+      const topology = topologyOf(loser);
+      const slots = topology.slotsOf(topology.self);
+
+      cluster.nodes[2].server.cluster!.claimSlots(slots);
+      for (let ms = 0; topology.slotsOf(topology.self).count > 0; ms++) {
+        expect(ms).toBeLessThan(5000);
+        cluster.advance(1);
+      }
+      cluster.until(() => topology.slotsOf(topology.self).equals(slots));
+      cluster.until(() => cluster.ask(loser, `GET ${key}`) === '1');
+      expect(cluster.ask(loser + 3, 'CLUSTER MYSHARDID')).toBe(
+        cluster.ask(loser, 'CLUSTER MYSHARDID'),
+      );
+    },
+  );
+
   // The order of the node ids decides which of the two would give way.
   it.each([1, 2])(
     'outbids a primary that has stepped down with its config epoch, seed %i',
