@@ -332,8 +332,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   }
 
   /** Gives this primary a new shard id, which its replicas inherit. @internal */
-  renewShardId(): void {
-    this.#gossip.renewShardId();
+  setShardId(shardId: string): void {
+    this.topology.setShardId(this.topology.self, shardId);
     this.#gossip.noteOwnChange(true);
   }
 

@@ -499,18 +499,12 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     this.#context.dirty.durable = true;
   }
 
-  /** @internal */
-  renewShardId(): void {
-    const { topology, random } = this.#context;
-    topology.setShardId(topology.self, randomId(random));
-  }
-
   /** Makes this node the primary of a new shard. */
   leaveShard(): void {
-    const { topology } = this.#context;
+    const { topology, random } = this.#context;
     const { self } = topology;
     if (topology.isReplica(self)) topology.setPrimary(self);
-    this.renewShardId();
+    topology.setShardId(self, randomId(random));
     topology.wasReset = true;
     for (const slot of [...topology.migratingSlots.keys()]) topology.closeSlot(slot);
     for (const slot of [...topology.importingSlots.keys()]) topology.closeSlot(slot);

@@ -44,7 +44,7 @@ import { formatState, parseState } from './saved-state.ts';
 import { brokenSetting, durableOptions, REQUIRED_SETTINGS } from './settings.ts';
 import { ShardFacts } from './shard-facts.ts';
 import { SlotMoves } from './slot-moves.ts';
-import { mustRenewShardId } from './split-shard.ts';
+import { renewSharedShardId } from './split-shard.ts';
 import {
   membersOnlyIn,
   ownerlessField,
@@ -249,10 +249,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     if (isCurrent && this.#facts.mayLead() && this.#facts.isTied()) {
       this.#parts.cluster.claimSlots(this.#facts.slots());
     }
-    if (isCurrent && mustRenewShardId(machine, this.#parts.cluster.topology)) {
-      this.#parts.log.notice('Durable writes: taking a new shard id, because another shard has it');
-      this.#parts.cluster.core.renewShardId();
-    }
+    if (isCurrent) renewSharedShardId(this.#parts, machine);
     this.#emptyShard.tick();
   }
 

@@ -4,9 +4,25 @@
 
 import type { Durability, ShardRecord } from '@slotmesh/durability';
 import { NO_NODE, type Topology } from '@slotmesh/topology';
+import { newId } from '../../runtime/random.ts';
+import type { DurableParts } from './parts.ts';
 
-/** Whether this leader has to take a new shard id. The names of the two records decide which leader does. */
-export function mustRenewShardId(machine: Durability, topology: Topology): boolean {
+/** Replication ids repeat the start of the shard id. It stays, so that the copies of this shard remain comparable. */
+const KEPT_DIGITS = 20;
+
+export function renewSharedShardId(
+  { cluster, host, log }: DurableParts,
+  machine: Durability,
+): void {
+  const { topology, core } = cluster;
+  if (!mustRenewShardId(machine, topology)) return;
+  log.notice('Durable writes: taking a new shard id, because another shard has the same one');
+  const kept = topology.shardIdOf(topology.self).slice(0, KEPT_DIGITS);
+  core.setShardId(kept + newId(host).slice(kept.length));
+}
+
+/** The names of the two records decide which leader takes a new shard id. */
+function mustRenewShardId(machine: Durability, topology: Topology): boolean {
   const { record, liveRecords, isLeading } = machine;
   if (record === null || !isLeading) return false;
   // The last leader of another shard may have joined this one, so gossip has to confirm each record.
