@@ -327,10 +327,13 @@ function split(bytes: Uint8Array): Uint8Array[] {
 /** Writes a type byte, a number and a line end. Returns the position behind them. */
 function writeLine(to: Uint8Array, at: number, type: number, value: number): number {
   let end = at + 2;
-  for (let rest = value; rest >= 10; rest = (rest / 10) | 0) end++;
   to[at] = type;
-  for (let i = end - 1, rest = value; i > at; i--, rest = (rest / 10) | 0)
-    to[i] = 0x30 + (rest % 10);
+  if (value < 10) to[at + 1] = 0x30 + value;
+  else {
+    for (let rest = value; rest >= 10; rest = (rest / 10) | 0) end++;
+    for (let i = end - 1, rest = value; i > at; i--, rest = (rest / 10) | 0)
+      to[i] = 0x30 + (rest % 10);
+  }
   to[end] = CR;
   to[end + 1] = LF;
   return end + 2;

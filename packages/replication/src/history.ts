@@ -6,7 +6,7 @@
 // new id, because two primaries may continue from the same offset.
 
 import { assert, type Random } from '@slotmesh/machine';
-import type { Arguments } from '@slotmesh/resp';
+import { type Arguments, writeBytes } from '@slotmesh/resp';
 import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { PartialRefusal, ReplicationOptions } from './contract.ts';
 import { type CopyPosition, lineAfter, NONE, positionAt } from './copies/position.ts';
@@ -17,7 +17,6 @@ const CR = 0x0d;
 const LF = 0x0a;
 const DOLLAR = 0x24;
 const STAR = 0x2a;
-const LOOP_BYTES_MAX = 48;
 
 export const PING: Uint8Array = latin1Bytes('*1\r\n$4\r\nPING\r\n');
 const SELECT = latin1Bytes('*2\r\n$6\r\nSELECT\r\n');
@@ -27,6 +26,7 @@ export const NO_DB = -1;
 
 /** How many decimal digits a whole number below 2^31 has. */
 function digits(value: number): number {
+  if (value < 100) return value < 10 ? 1 : 2;
   let count = 1;
   while (value >= 10) {
     value = (value / 10) | 0;
@@ -50,7 +50,11 @@ function writeNumber(to: Uint8Array, at: number, value: number): number {
 
 function writeHeader(to: Uint8Array, at: number, type: number, value: number): number {
   to[at] = type;
-  return writeNumber(to, at + 1, value);
+  if (value >= 10) return writeNumber(to, at + 1, value);
+  to[at + 1] = 0x30 + value;
+  to[at + 2] = CR;
+  to[at + 3] = LF;
+  return at + 4;
 }
 
 /** The last changes in the files that a node has started from. */
@@ -296,12 +300,7 @@ export class History {
       const start = starts[i];
       const end = ends[i];
       at = writeHeader(to, at, DOLLAR, end - start);
-      if (end - start <= LOOP_BYTES_MAX) {
-        for (let j = start; j < end; j++) to[at++] = buffer[j];
-      } else {
-        to.set(buffer.subarray(start, end), at);
-        at += end - start;
-      }
+      at = writeBytes(to, at, buffer, start, end);
       to[at] = CR;
       to[at + 1] = LF;
       at += 2;

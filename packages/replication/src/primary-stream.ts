@@ -2,14 +2,23 @@
 // commands, and those of a transaction only after its EXEC. A link that breaks inside a transaction resumes before its
 // MULTI.
 
-import { CommandDecoder, type CommandLimits, DEFAULT_COMMAND_LIMITS } from '@slotmesh/resp';
+import {
+  type Arguments,
+  CommandDecoder,
+  type CommandLimits,
+  DEFAULT_COMMAND_LIMITS,
+} from '@slotmesh/resp';
 import { isWord } from '@slotmesh/resp/internal';
 import { isNoteOfSlots, isWrite } from './copies/writes.ts';
+import { ReceiptUnit } from './receipt-unit.ts';
 
 /** The stream of one link, from its `streamBegin` to its `streamEnd`. */
 export class PrimaryStream {
   /** The current command. Its arguments are valid until the next call of `next` or `push`. */
   readonly args: CommandDecoder;
+  /** After {@link nextUnit}: the note with the receipt of the current command, or null. @internal */
+  receipt: Arguments | null = null;
+  readonly #unit = new ReceiptUnit();
   #received = 0;
   #taken = 0;
   /** Where the current command begins. */
@@ -50,6 +59,24 @@ export class PrimaryStream {
     } else {
       this.#closesTransaction = isWord(this.args, 0, 'EXEC') || isWord(this.args, 0, 'DISCARD');
     }
+    return true;
+  }
+
+  /** Like {@link next}, but a write and its {@link receipt} may come as one command, without their MULTI and EXEC. @internal */
+  nextUnit(): boolean {
+    const { args } = this;
+    const unit = this.#unit;
+    const isOutside = this.#transactionAt < 0 || this.#closesTransaction;
+    this.receipt = isOutside && args.peek(unit) ? unit : null;
+    if (this.receipt === null) return this.next();
+    const before = this.#read;
+    args.skip(unit.headBytes);
+    try {
+      this.next();
+    } finally {
+      this.#commandAt = before;
+    }
+    args.skip(unit.tailBytes);
     return true;
   }
 

@@ -43,6 +43,46 @@ describe('PrimaryStream', () => {
     );
   });
 
+  it('reads a write with its receipt as one command, and counts as it does for a transaction', () => {
+    const note = ['ECHO', 'slotmesh-receiptw12345678'];
+    const unit = (...inner: string[][]) => [['MULTI'], ...inner, ['EXEC']];
+    const commands = [
+      ...unit(['SET', 'a', `\r\n${'x'.repeat(120)}`], note),
+      ...unit(['DEL', ...'abcdefghijk'], note),
+      ...unit(['SELECT', '1'], ['INCR', 'n'], note),
+      ...unit(['INCR', 'n'], ['ECHO', 'slotmesh-import and more']),
+      ...unit(['INCR', 'n'], note, ['INCR', 'm']),
+      ...unit(['SET', 'a', ''], note),
+    ];
+    const whole = encodeCommands(commands);
+    const countJoined = (sizes: number[]): number => {
+      const [plain, joined] = [new PrimaryStream(), new PrimaryStream()];
+      const words: string[][] = [];
+      let count = 0;
+      for (let i = 0, at = 0; at < whole.length; at += sizes[i++ % sizes.length]) {
+        for (const one of [plain, joined]) one.push(whole.slice(at, at + sizes[i % sizes.length]));
+        while (plain.next());
+        while (joined.nextUnit()) {
+          const { args, receipt } = joined;
+          words.push(...(receipt ? unit(wordsOf(args), wordsOf(receipt)) : [wordsOf(args)]));
+          if (receipt) count++;
+        }
+        expect(joined.takeApplied()).toBe(plain.takeApplied());
+        expect(joined.quietBytes).toBe(plain.quietBytes);
+      }
+      expect(words).toEqual(commands);
+      return count;
+    };
+    expect(countJoined([whole.length])).toBe(3);
+    const sizes = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1 });
+    fc.assert(fc.property(sizes, (drawn) => void countJoined(drawn)));
+
+    const failing = new PrimaryStream();
+    failing.push(whole);
+    failing.nextUnit();
+    expect(failing.takeApplied(false)).toBe(0);
+  });
+
   it('asked after each command it says the same', () => {
     const stream = new PrimaryStream();
     stream.push(STREAM);

@@ -158,6 +158,17 @@ export class CommandDecoder implements Arguments {
     return this.buffer === this.input.bytes;
   }
 
+  /** Shows the bytes that follow the current command. Returns false while a command is incomplete, or else what `finder` returns. @internal */
+  peek(finder: { find(bytes: Uint8Array, start: number, end: number): boolean }): boolean {
+    const { bytes, at, end, carried } = this.input;
+    return this.missing === 0 && !carried && finder.find(bytes, at, end);
+  }
+
+  /** Skips whole commands that {@link peek} has shown. The current command stays valid. @internal */
+  skip(count: number): void {
+    this.input.at += count;
+  }
+
   /** Moves the current command to `to`, in exchange for its arrays. Copies no bytes. */
   moveTo(to: CommandArguments): void {
     const { starts, ends } = to;

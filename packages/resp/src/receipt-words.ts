@@ -1,7 +1,8 @@
 // The words by which proxies, nodes, the replication stream and files recognize receipts. docs/internals/receipts.md has the protocol.
 
 import type { Arguments } from './command-decoder.ts';
-import { isWord } from './words.ts';
+import { latin1Bytes } from './latin1.ts';
+import { foldedNameOf, fourBytesAt } from './words.ts';
 
 /** The command with which a proxy asks for receipts. It is in no command table, so it needs no permission. */
 export const RECEIPTS_COMMAND = 'SLOTMESH.RECEIPTS';
@@ -12,13 +13,21 @@ export const RECEIPTS_CLOSED = 'TRYAGAIN this node keeps no receipts for the pro
 /** A note is an ECHO whose message begins with this text, because every server skips an ECHO. */
 export const RECEIPT_NOTE_HEAD = 'slotmesh-receipt';
 
-/** Whether a command of the replication stream or of an append-only file is a note about receipts. */
+const ECHO = fourBytesAt(latin1Bytes('echo'), 0);
+const [HEAD_0, HEAD_4, HEAD_8, HEAD_12] = [0, 4, 8, 12].map((at) =>
+  fourBytesAt(latin1Bytes(RECEIPT_NOTE_HEAD), at),
+);
+
+/** Hot path. Whether a command of the replication stream or of an append-only file is a note about receipts. */
 export function isReceiptNote(args: Arguments): boolean {
-  if (args.count !== 2 || !isWord(args, 0, 'ECHO')) return false;
+  if (args.count !== 2 || foldedNameOf(args) !== ECHO) return false;
   const { buffer, starts, ends } = args;
-  if (ends[1] - starts[1] <= RECEIPT_NOTE_HEAD.length) return false;
-  for (let i = 0; i < RECEIPT_NOTE_HEAD.length; i++) {
-    if (buffer[starts[1] + i] !== RECEIPT_NOTE_HEAD.charCodeAt(i)) return false;
-  }
-  return true;
+  const at = starts[1];
+  return (
+    ends[1] - at > RECEIPT_NOTE_HEAD.length &&
+    fourBytesAt(buffer, at) === HEAD_0 &&
+    fourBytesAt(buffer, at + 4) === HEAD_4 &&
+    fourBytesAt(buffer, at + 8) === HEAD_8 &&
+    fourBytesAt(buffer, at + 12) === HEAD_12
+  );
 }

@@ -13,3 +13,13 @@ export function isWord({ buffer, starts, ends }: Arguments, i: number, word: str
   }
   return true;
 }
+
+/** Four bytes as one integer, which is compared faster than in a loop. */
+export function fourBytesAt(bytes: Uint8Array, at: number): number {
+  return bytes[at] | (bytes[at + 1] << 8) | (bytes[at + 2] << 16) | (bytes[at + 3] << 24);
+}
+
+/** {@link fourBytesAt} of a command's name in lower case, to be compared with letters only. 0 if the name has another length. */
+export function foldedNameOf({ buffer, starts, ends }: Arguments): number {
+  return ends[0] - starts[0] === 4 ? fourBytesAt(buffer, starts[0]) | 0x2020_2020 : 0;
+}

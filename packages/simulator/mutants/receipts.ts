@@ -45,7 +45,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
         replace: 'this.#send(Sink.replicas);',
       },
       {
-        file: 'commands/src/services/receipts/receipt-table.ts',
+        file: 'commands/src/services/receipts/notes.ts',
         find: 'return kind !== NoteKind.message;',
         replace: 'return kind !== NoteKind.message && kind !== NoteKind.write;',
       },

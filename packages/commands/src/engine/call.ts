@@ -16,7 +16,9 @@ import {
   HalfChangedError,
 } from '../data/errors.ts';
 import { isBlocking } from '../services/blocking/waits.ts';
+import { Sink } from '../services/propagation/change-feed.ts';
 import { sinksOf } from '../services/propagation/propagation.ts';
+import { belongsInFile } from '../services/receipts/notes.ts';
 import type { Session } from '../sessions/session.ts';
 import { isArenaFull, requireRoom } from './capacity.ts';
 import type { CommandHandler } from './command-handler.ts';
@@ -38,6 +40,8 @@ export class Calls implements CommandCaller {
   readonly #handlers: readonly (CommandHandler | null)[];
   /** By the `id` of a command: the sinks that get it. */
   readonly #sinks: Uint8Array;
+  /** At a replica: the receipt of the running command, for the same transaction in the append-only file. An exception clears it. */
+  receiptNote: Arguments | null = null;
   /** By depth. */
   readonly #contexts: CommandContext[] = [];
   readonly #keys = new FoundKeys();
@@ -227,17 +231,20 @@ export class Calls implements CommandCaller {
     const { propagation, replication, filePositions, names } = this.#server;
     const { session, isInner } = context;
     const hasReceipts = !isInner && session.receipts !== null && session.receipts.id !== '';
+    const note = isInner || context.failed ? null : this.receiptNote;
     try {
       if (context.dirty) {
         const command = names.withTrueName(context.isReplaced ? context.replacement : args);
         const sinks = this.#sinks[context.command.id];
-        if (hasReceipts) propagation.addBeforeNote(session.database, command, sinks);
+        if (hasReceipts || note !== null)
+          propagation.addBeforeNote(session.database, command, sinks);
         else propagation.add(session.database, command, !isInner, sinks);
       } else if (filePositions?.holdsReads === false && context.command.flags & CommandFlag.write) {
         // A repeated write changes nothing, and its reply acknowledges the first one.
         filePositions.awaitAll(session.caller ?? session);
       }
       if (isInner) return;
+      if (note !== null && belongsInFile(note)) propagation.addNote(Sink.file, note);
       const hasReceipt = hasReceipts && this.#record(context, before);
       if (propagation.end()) filePositions?.noteWrite(session, context.command);
       else if (filePositions?.holdsReads) filePositions.noteRead(session, context.command, args);
@@ -311,6 +318,7 @@ export class Calls implements CommandCaller {
       if (isFatal) throw new HalfChangedError(command.fullName, error);
     }
     context.isReplaced = false;
+    this.receiptNote = null;
     server.waiting.cancel(session);
     session.reply.truncate(before);
     // A command of the primary must not be left out: the link breaks, and the stream begins again with that command.

@@ -20,7 +20,7 @@ const NEED_NO_DATABASE: ReadonlySet<string> = new Set(['ping', 'replconf', 'sele
 export class PrimaryStream {
   readonly #server: ServerState;
   readonly #calls: Calls;
-  /** Each write of a proxy is a transaction with its receipt, so the memory of transactions is used again. */
+  /** A proxy's write can be a transaction with its receipt, so the memory of transactions is used again. */
   readonly #queue = new ArgumentQueue();
 
   constructor(server: ServerState, calls: Calls) {
@@ -53,6 +53,21 @@ export class PrimaryStream {
     else if (session.transaction === null) this.#queue.clear();
     if (tracking.isActive) tracking.flush();
     session.reply.truncate(0);
+  }
+
+  /** A write and the note with its receipt, as one unit. A write that fails gets no receipt. */
+  executeWithReceipt(session: Session, args: Arguments, note: Arguments): void {
+    const { outsideCounters, receipts, ports } = this.#server;
+    const { streamErrors } = outsideCounters;
+    const calls = this.#calls;
+    calls.receiptNote = ports.cluster === null ? null : note;
+    try {
+      this.execute(session, args);
+      if (calls.receiptNote === null || outsideCounters.streamErrors !== streamErrors) return;
+      receipts.table.apply(note.buffer, note.starts[1], note.ends[1]);
+    } finally {
+      calls.receiptNote = null;
+    }
   }
 
   #run(session: Session, command: Command, args: Arguments): void {

@@ -347,9 +347,15 @@ export class Processor {
    * is, sees expired keys as the primary saw them, and gets no reply. Its errors go to `ReplicationPort.streamFailed`.
    */
   executeFromPrimary(session: Session, args: Arguments): void {
+    this.executeUnitFromPrimary(session, args, null);
+  }
+
+  /** With a `receipt`, the command and that note are a whole transaction. @internal */
+  executeUnitFromPrimary(session: Session, args: Arguments, receipt: Arguments | null): void {
     if (session.closed) return;
     this.#server.nowMs = this.#ports.clock.wallMs();
-    this.#primaryStream.execute(session, args);
+    if (receipt === null) this.#primaryStream.execute(session, args);
+    else this.#primaryStream.executeWithReceipt(session, args, receipt);
     if (this.#server.waiting.hasChangedKeys) this.#keyWaits.serve();
   }
 

@@ -1,6 +1,6 @@
 // The protocol of receipts at a node, spoken without a proxy.
 
-import { encodeCommand } from '@slotmesh/resp';
+import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { expect, it } from 'vitest';
 import { durableShard, heal, infoNumber, leaderOf } from '../support/durable-shard.ts';
 import { shown } from '../support/operator.ts';
@@ -101,3 +101,25 @@ it.each([['OPEN'], ['ACK', '1'], ['END'], ['CLOSE', 'a', 'b'], ['WHAT', '1']])(
     expect(shown(cluster.call(0, RECEIPTS, ...words))).toMatch(/^-ERR unknown command/);
   },
 );
+
+it('a replica keeps no receipt for a write that has failed there', () => {
+  const scene = durableShard();
+  const { link } = linkTo(scene, 0);
+  const { processor } = scene.cluster.nodes[1].server;
+  link.call('SET', 'n', '1');
+  const usedBytes = () => processor.dataset.receipts.usedBytes;
+  const before = usedBytes();
+  expect(before).toBeGreaterThan(0);
+  const [stream] = [...processor.clients].filter(({ isPrimaryLink }) => isPrimaryLink);
+  const argumentsOf = (...words) => {
+    const decoder = new CommandDecoder();
+    decoder.push(encodeCommand(words));
+    decoder.next();
+    return decoder;
+  };
+  const note = argumentsOf('ECHO', 'slotmesh-receiptw12345678\x01\x01');
+  processor.executeUnitFromPrimary(stream, argumentsOf('LPUSH', 'n', 'x'), note);
+  expect(usedBytes()).toBe(before);
+  processor.executeUnitFromPrimary(stream, argumentsOf('INCR', 'n'), note);
+  expect(usedBytes()).toBeGreaterThan(before);
+});

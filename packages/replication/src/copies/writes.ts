@@ -1,13 +1,24 @@
 // Hot path: per command of the stream. Which commands are writes. An unknown one is, so a mistake costs a needless file and no data.
 
 import type { Arguments } from '@slotmesh/resp';
-import { isReceiptNote, isWord } from '@slotmesh/resp/internal';
+import {
+  foldedNameOf,
+  fourBytesAt,
+  isReceiptNote,
+  isWord,
+  latin1Bytes,
+} from '@slotmesh/resp/internal';
+
+const PING = fourBytesAt(latin1Bytes('ping'), 0);
+const EXEC = fourBytesAt(latin1Bytes('exec'), 0);
 
 /** Whether a command of the stream may change data. */
 export function isWrite(args: Arguments): boolean {
   switch (args.ends[0] - args.starts[0]) {
-    case 4:
-      return !isWord(args, 0, 'PING') && !isWord(args, 0, 'EXEC') && !isReceiptNote(args);
+    case 4: {
+      const name = foldedNameOf(args);
+      return name !== PING && name !== EXEC && !isReceiptNote(args);
+    }
     case 5:
       return !isWord(args, 0, 'MULTI');
     case 6:

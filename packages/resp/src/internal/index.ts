@@ -13,4 +13,4 @@ export {
 export { recognizeCopies } from '../recognize-copies.ts';
 export { fieldsOf, type Info, infoOf, isText, listOf, textOf } from '../reply-fields.ts';
 export { isUpstashName, UPSTASH_NAME_ENDING } from '../upstash-name.ts';
-export { isWord } from '../words.ts';
+export { foldedNameOf, fourBytesAt, isWord } from '../words.ts';

@@ -142,9 +142,9 @@ export class StreamSession {
     clocks.beginBatch(SLICE_MS);
     try {
       while (!isDone && !clocks.isTimeOver && this.#refusal === null) {
-        if (stream.next()) {
+        if (stream.nextUnit()) {
           clocks.runs(stream.args.count);
-          processor.executeFromPrimary(this.#session, stream.args);
+          processor.executeUnitFromPrimary(this.#session, stream.args, stream.receipt);
           clocks.ran(stream.args.count);
           if (this.#refusal === null) database = this.#session.database;
         } else if (this.#received.length > 0) stream.push(this.#received.shift()!);

@@ -8,6 +8,7 @@ import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.
 import { SYNTAX_ERROR, WRONG_PASS } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { parseResumption, type Resumption } from '../../services/messages/resuming-subscribers.ts';
+import { belongsInFile } from '../../services/receipts/notes.ts';
 import { clientNameError } from '../client/client.ts';
 import { writeModules } from './modules.ts';
 
@@ -36,9 +37,9 @@ export function echoCommand(context: CommandContext, args: Arguments, reply: Rep
   const { session, server } = context;
   // Receipts and the record of an import come from the primary, and go on to the append-only file.
   if (session.isPrimaryLink && server.ports.cluster !== null) {
-    context.dirty = isReceiptNote(args)
-      ? server.receipts.table.apply(args.buffer, args.starts[1], args.ends[1])
-      : server.importState.readNote(args);
+    const isReceipt = isReceiptNote(args);
+    if (isReceipt) server.receipts.table.apply(args.buffer, args.starts[1], args.ends[1]);
+    context.dirty = isReceipt ? belongsInFile(args) : server.importState.readNote(args);
   }
   reply.bulk(args.buffer, args.starts[1], args.ends[1]);
 }

@@ -23,21 +23,30 @@ const MORE = 0x80;
 const FIRST_BYTES = 128;
 const KEPT_BYTES = 64 * 1024;
 
+export function belongsInFile({ buffer, starts }: Arguments): boolean {
+  const kind = buffer[starts[1] + RECEIPT_NOTE_HEAD.length];
+  return kind !== NoteKind.message;
+}
+
 /** Writes one note at a time, in memory that is used again. */
 export class NoteWriter implements Arguments {
   readonly count = 2;
   buffer: Uint8Array = new Uint8Array(0);
   readonly starts: Int32Array = Int32Array.of(0, NAME.length);
   readonly ends: Int32Array = Int32Array.of(NAME.length, NAME.length);
+  /** The id that the buffer has. */
+  #id = '';
 
   begin(kind: number, id: string): this {
     if (this.buffer.length === 0 || this.buffer.length > KEPT_BYTES) {
       this.buffer = new Uint8Array(FIRST_BYTES);
       writeLatin1(this.buffer, 0, NAME + RECEIPT_NOTE_HEAD);
+      this.#id = '';
     }
     const at = NAME.length + RECEIPT_NOTE_HEAD.length;
     this.buffer[at] = kind;
-    writeLatin1(this.buffer, at + 1, id);
+    if (id !== this.#id) writeLatin1(this.buffer, at + 1, id);
+    this.#id = id;
     this.ends[1] = at + 1 + ID_BYTES;
     return this;
   }

@@ -37,10 +37,10 @@ export class ReceiptTable {
   /** Most notes have the id of the one before, which saves making a string. */
   #lastId = '';
 
-  /** Takes the message of a note. Returns whether the note belongs in the append-only file. */
-  apply(bytes: Uint8Array, start: number, end: number): boolean {
+  /** Takes the message of a note. */
+  apply(bytes: Uint8Array, start: number, end: number): void {
     const reader = this.#reader;
-    if (!reader.open(bytes, start, end)) return false;
+    if (!reader.open(bytes, start, end)) return;
     const { kind } = reader;
     const id = this.#idAt(bytes, reader.idAt);
     const number = reader.number();
@@ -58,7 +58,6 @@ export class ReceiptTable {
       if (notes.usedBytes > LINK_BYTES_MAX) this.#shorten(link, LINK_BYTES_MAX);
       if (this.usedBytes > TABLE_BYTES_MAX) this.#makeRoom();
     }
-    return kind !== NoteKind.message;
   }
 
   #idAt(bytes: Uint8Array, at: number): string {
