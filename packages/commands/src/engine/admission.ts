@@ -131,7 +131,9 @@ export class Admission {
   /** Evicts keys as the policy says. True if the command needs memory, and there is none. */
   #isOutOfMemory(session: Session, command: Command): boolean {
     const server = this.#server;
-    if (!this.#availability.mayEvict || server.keyspace.ensureRoom(server.nowMs)) return false;
+    if (!this.#availability.mayEvict) return false;
+    server.dataset.wasOutOfMemory = !server.keyspace.ensureRoom(server.nowMs);
+    if (!server.dataset.wasOutOfMemory) return false;
     const { transaction } = session;
     const isExec = (command.flags & CommandFlag.exec) !== 0;
     const flags = isExec ? command.flags | (transaction?.flags ?? 0) : command.flags;

@@ -26,6 +26,8 @@ export class Dataset implements ElementExpiry {
   readonly localExpiries: LocalExpiries;
   /** `maxmemory` is set. */
   limitsMemory = false;
+  /** Eviction found no room for the last command that was admitted. */
+  wasOutOfMemory = false;
   /** DEBUG SET-ACTIVE-EXPIRE. */
   activeExpire = true;
   /** See `CommandContext.walkingKeys`. */

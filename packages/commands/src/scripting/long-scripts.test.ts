@@ -81,6 +81,17 @@ test('other clients evict no key while a script is paused', () => {
   expect(client.run('EXISTS', 'big')).toBe(':0\r\n');
 });
 
+test('a script evicts no key that its transaction has written', () => {
+  const node = new TestNode();
+  const client = node.connect();
+  const limit = `${node.keyspace.usedBytes + 1_000_000}`;
+  client.run('CONFIG', 'SET', 'maxmemory', limit, 'maxmemory-policy', 'allkeys-lru');
+  client.run('MULTI');
+  client.run('SETRANGE', 'big', '2000000', 'x');
+  client.run('EVAL', "return redis.call('APPEND', KEYS[1], 'y')", '1', 'big');
+  expect(client.run('EXEC')).toBe('*2\r\n:2000001\r\n:2000002\r\n');
+});
+
 const lower = (line: string): string => line.replace('INCR', 'incr');
 
 test('EXEC goes on after a script that was paused', () => {

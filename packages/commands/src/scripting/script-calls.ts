@@ -126,14 +126,16 @@ export class ScriptCalls {
     const { session: caller } = context;
     const { keyspace, nowMs, settings } = this.#server;
     const { mayEvict } = this.#server.availability;
-    const { limitsMemory } = this.#server.dataset;
+    const { limitsMemory, wasOutOfMemory } = this.#server.dataset;
     const { isReadOnly, keyCount } = start;
     const isOldStyle = (flags & ScriptFlag.isOldStyle) !== 0;
     this.#context = context;
     this.#args = args;
     this.#memoryBefore = memoryTaken();
     const rights = this.#rights;
-    const isOutOfMemory = limitsMemory && mayEvict && !keyspace.ensureRoom(nowMs);
+    // No key is evicted in the middle of a transaction.
+    const isOutOfMemory =
+      limitsMemory && mayEvict && (context.isInner ? wasOutOfMemory : !keyspace.ensureRoom(nowMs));
     rights.isReadOnly = isReadOnly || (flags & ScriptFlag.noWrites) !== 0;
     rights.lacksRoom = isOutOfMemory && (flags & ScriptFlag.allowOom) === 0;
     rights.allowsCrossSlot = isOldStyle || (flags & ScriptFlag.allowCrossSlot) !== 0;
