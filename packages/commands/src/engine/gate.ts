@@ -119,7 +119,8 @@ export class Gate {
 
   /** A single shard has all slots, so the first key stands for the others. */
   #routeOf(cluster: ClusterPort, session: Session, request: CommandRoute): Route {
-    if (request.crossSlot && cluster.singleShard?.isOn) request.crossSlot = false;
+    if (request.crossSlot && (cluster.singleShard?.isOn || cluster.automation?.awaitsShape))
+      request.crossSlot = false;
     return this.#skipsRouting(cluster, session) ? SERVE : cluster.route(request);
   }
 

@@ -8,6 +8,8 @@ import type { Session } from '../sessions/session.ts';
 export interface AutomationPort {
   /** The cluster may still be given up, so commands on data are refused. */
   readonly isFounding: boolean;
+  /** The node cannot know yet whether it will be in a single shard, or have durable writes. @internal */
+  readonly awaitsShape?: boolean;
   /** CLUSTER AUTOMATION, with the words after that. */
   command(session: Session, words: readonly string[]): OperatorOutcome;
   /** Whether a steward or a founder has opened this connection. */

@@ -212,6 +212,10 @@ export class Automation implements ClusterFeature, SelfManagement {
     return hasRole ? 'member' : 'spare';
   }
 
+  get awaitsShape(): boolean {
+    return this.isFounding || (this.isOn && this.#parts.cluster.topology.census.voters === 0);
+  }
+
   get isRetired(): boolean {
     return this.#membership.standing === 'retired';
   }
