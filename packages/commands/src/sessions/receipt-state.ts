@@ -23,6 +23,8 @@ export class ReceiptState {
   wanted: number[] = [];
   /** How many of those the replicas have got with a published message. */
   sentCount = 0;
+  /** The error that has made the node discard the open transaction; null if there was none. */
+  abortCause: string | null = null;
   /** What a transaction has answered before its script was paused. Null if that is too much. */
   pausedParts: Uint8Array[] | null = [];
 

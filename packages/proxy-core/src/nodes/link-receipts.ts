@@ -47,6 +47,11 @@ export class LinkReceipts {
   #acknowledged = 0;
   #receivedBytes = 0;
 
+  /** Whether the node has answered OPEN as one with durable writes does. */
+  get isDurable(): boolean {
+    return this.ticket !== null || this.refusesWrites;
+  }
+
   /** Whether OPEN has to precede the request. A script or a transaction that only reads is included: receipts allow it a second attempt. */
   mustOpen(request: RoutedRequest): boolean {
     const state = this.#state;

@@ -399,7 +399,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     } else if (this.#bareReply !== null) {
       this.#mayUseMulti = false;
       this.#ranBare(nowMs, request, this.#bareReply);
-    } else if (startsWith(firstError, '-OOM ')) {
+    } else if (startsWith(firstError, '-OOM ') && !this.#receipts.isDurable) {
       // The script may be the one that frees memory.
       this.#unqueued ??= new WeakSet();
       this.#unqueued.add(request);
@@ -468,11 +468,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #mayWait(request: RoutedRequest, error: Uint8Array, start: number): boolean {
     const isBatch = isTransaction(request);
     // A durable shard replaces a primary whose disk fails.
-    const isDurable = this.#receipts.ticket !== null || this.#receipts.refusesWrites;
     const isPassing =
       lacksReplicas(error, start, isBatch) ||
       lacksReceipts(error, start) ||
-      (isDurable && lacksDisk(error, start, isBatch));
+      (this.#receipts.isDurable && lacksDisk(error, start, isBatch));
     return isPassing && !(isBatch && this.#observer === null);
   }
 

@@ -1,6 +1,8 @@
 // What has become of the requests of a broken link, by the receipts that its shard has. The specification has this rule and its reasons.
 
+import { refusalOf } from '@slotmesh/router';
 import { startsWith } from '../runtime/bytes.ts';
+import { causeOf } from './batch-replies.ts';
 
 const MINUS = 0x2d;
 const ARRAY_OF_ONE = '*1\r\n';
@@ -44,6 +46,7 @@ export function outcomesOf(sent: readonly SentRequest[], receipts: Receipts | nu
     outcomes[i] =
       replyOf(request, receipts) ?? (mayHaveRun(request, receipts) ? 'unknown' : 'repeat');
     if (outcomes[i] !== 'repeat') overtaken.add(request.lane);
+    else if (overtaken.has(request.lane)) outcomes[i] = abortOf(request, receipts) ?? 'repeat';
   }
   return outcomes;
 }
@@ -57,6 +60,16 @@ function replyOf(
   if (reply === undefined || (count > 1 && reply[0] === MINUS)) return null;
   if (!isWrapped) return reply;
   return startsWith(reply, ARRAY_OF_ONE) ? reply.subarray(ARRAY_OF_ONE.length) : null;
+}
+
+/** The error of a transaction that the node has discarded; null without a receipt. */
+function abortOf({ number, isWrapped }: SentRequest, { replies }: Receipts): Uint8Array | null {
+  const reply = replies.get(number);
+  if (reply?.[0] !== MINUS) return null;
+  const cause = causeOf(reply);
+  // Such an error passes, and a client of the proxy must not see a redirection.
+  if (refusalOf(cause, 0, cause.length) !== null) return null;
+  return isWrapped ? cause : reply;
 }
 
 function mayHaveRun({ number, count, effect }: SentRequest, receipts: Receipts): boolean {

@@ -1,7 +1,7 @@
 // A durable shard that refuses commands for a while: the proxy's clients get no error, and their commands keep their order.
 
 import { describe, expect, it } from 'vitest';
-import { durableShard, heal, repliesTo, sendLines } from '../support/durable-shard.ts';
+import { durableShard, heal, holdReplies, repliesTo, sendLines } from '../support/durable-shard.ts';
 import { shown } from '../support/operator.ts';
 import { last } from '../support/single-shard.ts';
 
@@ -106,6 +106,38 @@ describe('a refused write is not overtaken', () => {
     scene.cluster.advance(130);
     client.send('APPEND', 'log', 'b');
     expect([client.next(), client.next()]).toEqual([1, 2]);
+  });
+});
+
+describe('with a full memory', () => {
+  const FLAGGED = `#!lua\n${INCREMENT}`;
+  const OOM = expect.stringMatching(/^-(EXECABORT .*: )?OOM command not allowed/);
+
+  it.each([
+    ['a write', [['INCR', 'n']]],
+    ['a transaction', [['MULTI'], ['INCR', 'n'], ['EXEC']]],
+    ['a script', [['EVAL', FLAGGED, '1', 'n']]],
+  ])('%s keeps its error through a failover, although a later write has run', (_what, commands) => {
+    const scene = durableShard();
+    const client = scene.connect();
+    client.call('SET', 'n', '1');
+    configure(scene, 'maxmemory', '1');
+    const member = holdReplies(scene);
+    for (const words of [...commands, ['DEL', 'n']]) client.send(...words);
+    scene.cluster.advance(20);
+    scene.cluster.nodes[0].kill();
+    member.resume();
+    const names = [...commands.map(([name]) => name), 'DEL'];
+    expect(repliesTo(client, names).slice(-2)).toEqual([OOM, 1]);
+  });
+
+  it('a script that the node refuses is not sent again without MULTI', () => {
+    const scene = durableShard();
+    const client = scene.connect();
+    configure(scene, 'maxmemory', '1');
+    expect(shown(client.call('EVAL', FLAGGED, '1', 'n'))).toEqual(OOM);
+    const stats = new TextDecoder().decode(scene.cluster.call(0, 'INFO', 'commandstats'));
+    expect(stats).toMatch(/cmdstat_eval:.*rejected_calls=1,/);
   });
 });
 

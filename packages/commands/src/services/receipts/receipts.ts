@@ -29,6 +29,9 @@ const NOT_SERVING = '';
 /** The proxy sends a command again after these errors. */
 const PASSING = /^(CLUSTERDOWN|LOADING|NOREPLICAS|MISCONF) /;
 
+/** And after these, which do not fence the link. */
+const REPEATED = /^(MOVED|ASK|TRYAGAIN|BUSY|MASTERDOWN|READONLY) /;
+
 interface ReceiptsParts extends RecorderParts {
   readonly ports: Ports;
   readonly availability: Availability;
@@ -82,10 +85,15 @@ export class Receipts {
     return isCurrent && !state.isFenced && state.era === this.#era ? null : RECEIPTS_CLOSED;
   }
 
-  /** A command of a link was refused with this error. */
-  refused(state: ReceiptState, error: string): void {
-    if (state.id !== '' && (error === RECEIPTS_CLOSED || PASSING.test(error)))
-      state.isFenced = true;
+  /** A command of a link is refused with this error. */
+  refused(session: Session, state: ReceiptState, command: Command | null, error: string): void {
+    if (state.id === '') return;
+    if (error === RECEIPTS_CLOSED || PASSING.test(error)) state.isFenced = true;
+    const flags = command?.flags ?? 0;
+    if (session.transaction !== null && (flags & CommandFlag.exec) === 0)
+      state.abortCause ??= error;
+    else if (state.isFenced || REPEATED.test(error)) state.abortCause = null;
+    else this.recorder.recordRefusal(state, flags, error);
   }
 
   /** Executes a command that is in no table. False unless it is one about receipts. */

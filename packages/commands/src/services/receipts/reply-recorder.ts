@@ -4,8 +4,9 @@
 // and joins the link's next note if it is wanted: the reply to a write always is, and that to a read if the proxy asks for it.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { concatBytes } from '@slotmesh/resp/internal';
+import { concatBytes, latin1Bytes } from '@slotmesh/resp/internal';
 import { ENTRY_BYTES } from '../../bytes/numbered-bytes.ts';
+import { EXEC_ABORT } from '../../data/errors.ts';
 import type { ReceiptState } from '../../sessions/receipt-state.ts';
 import type { Session } from '../../sessions/session.ts';
 import { Sink } from '../propagation/change-feed.ts';
@@ -50,6 +51,12 @@ export class ReplyRecorder {
     const size = reply.length - before;
     if (session.waitsFor?.kind === 'script') this.#setAside(session, state, size);
     if (propagation.isHeld || session.waitsFor !== null) return false;
+    if (state.abortCause !== null && session.transaction === null) {
+      const isExec = (flags & CommandFlag.exec) !== 0;
+      if (isExec) this.recordRefusal(state, flags, state.abortCause);
+      state.abortCause = null;
+      if (isExec) return false;
+    }
     this.#state = state;
     const mayWrite = (flags & MAY_WRITE) !== 0;
     const sinks = mayWrite ? propagation.unitSinks : 0;
@@ -64,6 +71,18 @@ export class ReplyRecorder {
     else if (sinks !== 0) this.#noteMessage(state);
     if (state.pausedParts?.length !== 0) state.pausedParts = [];
     return sinks !== 0;
+  }
+
+  /** Keeps the error of a command that has not run. That of EXEC names the first cause, as the proxy's reply to a transaction does. */
+  recordRefusal(state: ReceiptState, flags: number, error: string): void {
+    const isExec = (flags & CommandFlag.exec) !== 0;
+    const text = isExec ? `${EXEC_ABORT}: ${state.abortCause ?? error}` : error;
+    const bytes = latin1Bytes(`-${text.replace(/[\r\n]/g, ' ')}\r\n`);
+    state.abortCause = null;
+    if (!this.#hasRoom(state, bytes.length)) return;
+    this.#state = state;
+    this.#keep(bytes, 0, bytes.length);
+    if ((flags & MAY_WRITE) !== 0) state.wanted.push(state.number);
   }
 
   #setAside({ reply }: Session, state: ReceiptState, size: number): void {
