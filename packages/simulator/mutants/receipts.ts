@@ -8,6 +8,7 @@ const RECORDER = 'commands/src/services/receipts/reply-recorder.ts';
 const RECEIPTS = 'commands/src/services/receipts/receipts.ts';
 const RULE = 'proxy-core/src/nodes/receipt-rule.ts';
 const MESSAGES = 'commands/src/services/messages/numbered-messages.ts';
+const FOLLOW = 'replayArrived(session, run, terms[index].after, args)';
 const REPLAY = 'this.#subscribers.replay(session, run, from.number)';
 
 /** The proxy's connections break often, and so do these other things. */
@@ -116,6 +117,21 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     options: brokenLinks(),
     foundBy: ['S10'],
     seedsMean: 2,
+  },
+  {
+    name: 'moved-subscriber-begins-anew',
+    breaks:
+      'A subscriber whose slot has moved does not get the messages that the target had before.',
+    edits: [
+      { file: MESSAGES, find: FOLLOW, replace: FOLLOW.replace('terms[index].after', 'run.last') },
+    ],
+    options: {
+      ...brokenLinks(),
+      voters: 3,
+      operators: { actions: ['by-hand'], everyMs: 300, stepMs: 1, interruption: 0 },
+    },
+    foundBy: ['S10'],
+    seedsMean: 8,
   },
 ];
 

@@ -151,7 +151,7 @@ export class Processor {
 
   /** This node no longer serves these slots: sharded subscriptions in them end. */
   dropShardSubscriptions(slots: SlotSet): void {
-    this.messages.slotsLost();
+    this.messages.slotsLost(slots);
     this.pubsub.dropSlots(slots);
   }
 
@@ -311,7 +311,8 @@ export class Processor {
 
   #reject(session: Session, command: Command | null, args: Arguments, refusal: string): void {
     if (command !== null) this.stats.rejected[command.id]++;
-    if (session.receipts !== null) this.#server.receipts.refused(session.receipts, refusal);
+    if (session.receipts !== null)
+      this.#server.receipts.refused(session, session.receipts, command, refusal);
     if (refusal.startsWith('CLUSTERDOWN')) this.#server.ports.cluster?.cutOff?.noteRefusal();
     if (this.#server.ports.cluster?.sentinel?.drops(session, refusal)) {
       this.#server.drop(session);

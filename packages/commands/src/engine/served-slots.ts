@@ -40,7 +40,7 @@ export class ServedSlots {
   }
 
   #notify(lost: SlotSet, opened: SlotSet): void {
-    const { pubsub, tracking, watchedKeys, waiting, databases, nowMs } = this.#server;
+    const { pubsub, messages, tracking, watchedKeys, waiting, databases, nowMs } = this.#server;
     watchedKeys.touchSlots(lost, 'all');
     watchedKeys.touchSlots(opened, 'missing');
     // Tracking does not know in which database a client has read the key.
@@ -50,6 +50,7 @@ export class ServedSlots {
       );
     }
     if (lost.count === 0) return;
+    messages.slotsLost(lost);
     pubsub.dropSlots(lost);
     tracking.invalidateSlots(lost);
     tracking.flush();

@@ -79,6 +79,25 @@ describe('blank nodes', () => {
     expect(site.call(0, 'INFO', 'slotmesh')).toContain('join_state:blank\r\njoin_ready:0');
   });
 
+  it('answer keys of several slots with CLUSTERDOWN until a single shard is founded', () => {
+    const site = machines(3, flags(1, 2, DURABLE));
+    site.start(0);
+    site.servers.advance(1000);
+    expect(site.call(0, 'MGET', 'a', 'b')).toMatch(/^-CLUSTERDOWN /);
+  });
+
+  it("refuse a proxy's subscription until the cluster is founded", () => {
+    const site = machines(3, flags(1, 2, DURABLE));
+    site.start(0);
+    site.servers.advance(1000);
+    const client = site.servers.connect(0);
+    const replies: unknown[] = [];
+    client.send(['HELLO', '2', 'MESSAGES', 'new'], () => undefined);
+    client.send(['SUBSCRIBE', 'news'], (reply) => void replies.push(reply));
+    site.servers.advance(100);
+    expect(String(replies[0])).toContain('TRYAGAIN');
+  });
+
   it('take no write before the founding has ended, and start over if the founder loses its folder', () => {
     const site = machines(3, flags(1, 2, DURABLE));
     site.start(0, 1, 2);

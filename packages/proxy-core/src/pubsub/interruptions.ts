@@ -1,8 +1,9 @@
-// The subscriptions of one client whose connection to a durable shard has ended, and where their messages continue.
+// The subscriptions of one client whose connection to a durable shard has ended or whose slot has moved, and where their messages continue.
 
-import { type Task, waitFor } from '../runtime/task.ts';
-import { LinkChanges } from './link-changes.ts';
+import { all, type Task, waitFor } from '../runtime/task.ts';
+import { firstError, LinkChanges } from './link-changes.ts';
 import { covers, type MessagePosition } from './message-position.ts';
+import { kindOfKey } from './subscription.ts';
 import type { SubscriptionLink } from './subscription-link.ts';
 import { groupOf } from './wanted-subscriptions.ts';
 
@@ -22,13 +23,15 @@ interface Interruption {
 
 export class Interruptions {
   readonly #all = new Set<Interruption>();
+  /** By key: the move up to which a shard channel has got all its messages. */
+  readonly #moves = new Map<string, string>();
 
   get isEmpty(): boolean {
     return this.#all.size === 0;
   }
 
   has(key: string): boolean {
-    return this.#of(key) !== undefined;
+    return this.#moves.has(key) || this.#of(key) !== undefined;
   }
 
   #of(key: string): Interruption | undefined {
@@ -38,6 +41,7 @@ export class Interruptions {
 
   /** The subscription has ended, or continues. */
   delete(key: string): void {
+    this.#moves.delete(key);
     for (const one of this.#all) {
       if (one.keys.delete(key) && one.keys.size === 0) this.#all.delete(one);
     }
@@ -52,8 +56,46 @@ export class Interruptions {
     if (keys.length > 0) this.#all.add({ position, keys: new Set(keys), brokenCount: 0 });
   }
 
-  /** Begins interrupted subscriptions on a connection. Returns the error, or null. After an error the connection is closed. */
+  /** The node has ended a subscription, because it has lost the slot. Without a move, only that shard can continue it. */
+  addEnded({ position }: SubscriptionLink, key: string, move: string | null): void {
+    if (position === null || this.has(key)) return;
+    const same = [...this.#all].find(
+      (one) => one.position.term === position.term && one.position.number === position.number,
+    );
+    if (move !== null) this.#moves.set(key, move);
+    else if (same !== undefined) same.keys.add(key);
+    else this.#all.add({ position: { ...position }, keys: new Set([key]), brokenCount: 0 });
+  }
+
+  /** Begins interrupted subscriptions on a connection. Returns the error, or null. */
   *resume(link: SubscriptionLink, keys: readonly string[]): Task<string | null> {
+    const byMove = new Map<string, LinkChanges>();
+    for (const key of keys) {
+      const move = this.#moves.get(key);
+      if (move === undefined) continue;
+      if (!byMove.has(move)) byMove.set(move, new LinkChanges());
+      byMove.get(move)?.add(key, groupOf(key));
+    }
+    const broken = keys.filter((key) => !this.#moves.has(key));
+    const error = broken.length > 0 ? yield* this.#resumeBroken(link, broken) : null;
+    const following = (error === null ? [...byMove] : []).map(([move, changes]) =>
+      changes.run((some) => this.#follow(link, some, move)),
+    );
+    return error ?? (following.length > 0 ? firstError(yield* all(following)) : null);
+  }
+
+  *#follow(link: SubscriptionLink, keys: readonly string[], move: string): Task<string | null> {
+    const end = (): void => {
+      for (const key of keys) if (this.#moves.get(key) === move) this.#moves.delete(key);
+    };
+    const error = yield* link.follow(keys, move, end);
+    // A node that numbers no messages sends no missed ones.
+    if (error === null) end();
+    return error;
+  }
+
+  /** After an error the connection is closed. */
+  *#resumeBroken(link: SubscriptionLink, keys: readonly string[]): Task<string | null> {
     const from = this.#of(keys[0]);
     if (link.isUsed && !link.hasNumbers) {
       link.close();
@@ -69,10 +111,11 @@ export class Interruptions {
       const error = yield* this.#subscribe(link, own);
       if (error !== null) return this.#noteFailure(from, own, link) ? error : GAP;
     }
-    // A connection has one position. Subscriptions of another shard have followed their slots, and begin anew.
+    // A connection has one position. Channels and patterns of another shard begin anew, because only a single shard numbers them.
     const { position } = link;
-    if (position && others.some((key) => this.#of(key)?.position.shard === position.shard))
-      return GAP;
+    const hasGap = (key: string): boolean =>
+      kindOfKey(key) === 'shardChannel' || this.#of(key)?.position.shard === position?.shard;
+    if (position && others.some(hasGap)) return GAP;
     return yield* this.#subscribe(link, others);
   }
 

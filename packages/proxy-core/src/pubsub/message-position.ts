@@ -35,3 +35,8 @@ export function askForNumbers(protocol: 2 | 3, from?: MessagePosition, count = 0
   const value = from ? `${from.shard} ${from.term} ${from.number} ${count}` : 'new';
   return encodeCommand(['HELLO', String(protocol), 'MESSAGES', value]);
 }
+
+/** Precedes an SSUBSCRIBE whose channels follow their slot. A subscriber may send PING in both protocols. */
+export function askToFollow(move: string): Uint8Array {
+  return encodeCommand(['PING', `slotmesh-moved ${move}`]);
+}

@@ -8,7 +8,13 @@ import { ByteBuffer, encodeTexts } from '../runtime/byte-buffer.ts';
 import { concatBytes } from '../runtime/bytes.ts';
 import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../runtime/host.ts';
 import { type Task, waitFor } from '../runtime/task.ts';
-import { askForNumbers, covers, type MessagePosition, parsePosition } from './message-position.ts';
+import {
+  askForNumbers,
+  askToFollow,
+  covers,
+  type MessagePosition,
+  parsePosition,
+} from './message-position.ts';
 import { KIND_LENGTH, keyOf, kindOfKey, PREFIXES, type SubscriptionKind } from './subscription.ts';
 
 const MINUS = 0x2d;
@@ -48,8 +54,8 @@ export interface SubscriptionListener {
   readonly onNumbered: (bytes: Uint8Array) => void;
   /** The node lacks messages that the client may have missed. */
   readonly onGap: () => void;
-  /** The node has ended the subscription to a shard channel, because its slot has moved. */
-  readonly onEnded: (key: string) => void;
+  /** The node has ended the subscription to a shard channel, because its slot has moved. Only a durable shard names the move. */
+  readonly onEnded: (link: SubscriptionLink, key: string, move: string | null) => void;
   readonly onClosed: (link: SubscriptionLink) => void;
 }
 
@@ -90,6 +96,10 @@ export class SubscriptionLink implements ConnectionHandler {
   readonly #protocol: 2 | 3;
   /** The deliveries of a message whose number has not arrived. They count only with it. */
   #deliveries: ByteBuffer | null = null;
+  /** The move that the node has named last. */
+  #departure: string | null = null;
+  /** Of the last subscriptions that follow a move. */
+  #onArrived: (() => void) | null = null;
   readonly #requests: Request[] = [];
   /** What waits for the connection to open. Null after that. */
   #unsent: Uint8Array[] | null;
@@ -146,6 +156,15 @@ export class SubscriptionLink implements ConnectionHandler {
     return yield* this.#change('subscribe', keys, () => {
       for (const key of keys) this.subscriptions.delete(key);
     });
+  }
+
+  /** Like {@link subscribe}, for channels whose slot has come here with a move. `onArrived` is called when they have their missed messages. */
+  *follow(keys: readonly string[], move: string, onArrived: () => void): Task<string | null> {
+    // The reply to this PING precedes the messages, and the PING after the subscription follows them.
+    this.#send(askToFollow(move), null, () => {
+      this.#onArrived = onArrived;
+    });
+    return yield* this.subscribe(keys);
   }
 
   /** Ends such subscriptions. Returns the error, or null if the node has done it. */
@@ -214,7 +233,7 @@ export class SubscriptionLink implements ConnectionHandler {
   #read(bytes: Uint8Array, start: number, end: number): void {
     const type = bytes[start];
     if (type === COLON && this.#isGreeted) this.#numbered(bytes, start, end);
-    else if (this.#deliveries !== null) this.#deliveries.add(bytes, start, end);
+    else if (this.#deliveries !== null && type !== PLUS) this.#deliveries.add(bytes, start, end);
     // The reply to the request for numbers does not matter: a node that has them sends a position.
     else if (!this.#isGreeted && this.isUsed && this.#greetingsMissing === 0)
       this.#isGreeted = true;
@@ -241,7 +260,14 @@ export class SubscriptionLink implements ConnectionHandler {
   }
 
   #notified([word, ...rest]: readonly string[]): void {
-    if (word === 'position') this.position = parsePosition(rest);
+    const missed = this.#deliveries;
+    this.#deliveries = null;
+    if (word === 'position') {
+      this.position = parsePosition(rest);
+      if (missed === null) return;
+      this.#onArrived?.();
+      if (missed.length > 0) this.#listener.onNumbered(missed.view());
+    } else if (word === 'moved') this.#departure = rest[0] ?? null;
     else if (word === 'gap') this.#listener.onGap();
     else if (this.#requests[0]?.awaited === null) this.#pingAnswered();
   }
@@ -264,7 +290,8 @@ export class SubscriptionLink implements ConnectionHandler {
     const [request] = this.#requests;
     if (request?.awaited?.word === word && request.awaited.key === key) request.awaited = null;
     // Subscriptions that the client has ended are not in `subscriptions` any more.
-    if (word === 'sunsubscribe' && this.subscriptions.delete(key)) this.#listener.onEnded(key);
+    if (word === 'sunsubscribe' && this.subscriptions.delete(key))
+      this.#listener.onEnded(this, key, this.#departure);
   }
 
   #pingAnswered(): void {

@@ -7,7 +7,8 @@
 // broke, a slot that moved. What is missing is then subscribed again, on the nodes that are right now. A subscription on another node ends
 // after that, so nothing is lost.
 //
-// A durable shard numbers its messages. There the old connection ends first, and the new one resumes after the last number.
+// A durable shard numbers its messages. There the old connection ends first, and the new one resumes after the last number. After a
+// move of a slot, the target sends the messages since that move.
 //
 // Only subscriptions that are in doubt are compared, so a change costs what it touches. A regular check looks at their groups alone.
 
@@ -37,6 +38,8 @@ const CHECK_INTERVAL_MS = 5_000;
  */
 const SILENT_MS_MAX = CHECK_INTERVAL_MS - 1_000;
 const RETRY_DELAY_MS = 100;
+/** The table can have a move before its source has named it to the subscriber. The source gets this many delays for that. */
+const MOVE_WAITS_MAX = 10;
 /** Each attempt compares all subscriptions in doubt, so the delay grows by a millisecond for this many. */
 const DOUBTS_PER_MS = 250;
 /** How long a subscription that moves stays on the old node too. Earlier messages may still be on their way there, over the cluster bus. */
@@ -188,13 +191,17 @@ export class Subscriptions implements PrimariesWatcher {
 
   *#adjustUntilDone(): Task<string | null> {
     const { cluster } = this.#subscriber.proxy;
+    let waitCount = 0;
     while (!this.#isClosed) {
-      this.#leaveReplaced();
-      const plan = this.#plan();
+      const replaced = this.#replacedLinks();
+      const plan = replaced.length > 0 ? null : this.#plan();
       // The table may not list the successor as a replica of the leader. A subscription that began there anew would miss messages.
-      const left = plan?.filter(({ leavesNumbers }) => leavesNumbers) ?? [];
-      for (const { link } of left) link.close();
+      const left = plan?.filter((one) => one.leavesNumbers).map(({ link }) => link) ?? replaced;
+      const mayBeMove = left.some(({ position }) => !position?.coversChannels);
+      if (mayBeMove && waitCount++ < MOVE_WAITS_MAX) yield* delay(RETRY_DELAY_MS);
+      else for (const link of left) link.close();
       if (left.length > 0) continue;
+      waitCount = 0;
       if (plan === null && cluster.obstacleOf(null)?.isLasting) return cluster.noNodeError;
       const error = plan === null ? cluster.noNodeError : yield* this.#settleDoubts(plan);
       if (error === null || !TEMPORARY.test(error)) {
@@ -209,12 +216,11 @@ export class Subscriptions implements PrimariesWatcher {
   }
 
   /** A replaced leader may be frozen, or may not know yet. The position of its connection must be final before the successor gets it. */
-  #leaveReplaced(): void {
+  #replacedLinks(): SubscriptionLink[] {
     const { primaries } = this.#subscriber.proxy.cluster;
-    for (const link of [...this.#links.values()]) {
-      if (link.position !== null && primaries.isReplaced(link.node) && link.hasNumbers)
-        link.close();
-    }
+    return [...this.#links.values()].filter(
+      (link) => link.position !== null && primaries.isReplaced(link.node) && link.hasNumbers,
+    );
   }
 
   /** Carries out the plan for the present doubts. After an error they remain. */
@@ -355,7 +361,8 @@ export class Subscriptions implements PrimariesWatcher {
       this.close();
       this.#subscriber.connection.destroy();
     },
-    onEnded: (key) => {
+    onEnded: (link, key, move) => {
+      if (this.wanted.has(key)) this.#interruptions.addEnded(link, key, move);
       this.#doubts.add(key);
       this.#restore();
     },

@@ -1,7 +1,7 @@
 // The work of a plain client library: counters, a queue and a channel.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CHANNEL_TAG, count, Ledger, onError, repeat } from './report.ts';
+import { count, Ledger, onError, repeat } from './report.ts';
 
 export const INCREMENT = "return redis.call('INCR', KEYS[1])";
 
@@ -37,11 +37,9 @@ export async function useCommands(library: string, commands: Commands): Promise<
   const { messages } = commands;
   if (messages === null) return;
   const news = new Ledger('message');
-  await messages.subscribe(`${library}:news${CHANNEL_TAG}`, (text) =>
-    news.arrivedInOrder(Number(text)),
-  );
+  await messages.subscribe(`${library}:news`, (text) => news.arrivedInOrder(Number(text)));
   repeat(async (number) => {
-    await messages.publish(`${library}:news${CHANNEL_TAG}`, String(number));
+    await messages.publish(`${library}:news`, String(number));
     news.acknowledged(number);
   });
 }

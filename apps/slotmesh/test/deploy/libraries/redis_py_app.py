@@ -41,7 +41,7 @@ def push(number):
 
 
 def publish(number):
-    (redis.spublish if IS_SHARDED else redis.publish)("redis-py:news{1Z7}", number)
+    (redis.spublish if IS_SHARDED else redis.publish)("redis-py:news", number)
     messages.acknowledged.append(number)
 
 
@@ -51,7 +51,7 @@ def consume(ledger, take):
 
 
 subscriber = redis.pubsub()
-(subscriber.ssubscribe if IS_SHARDED else subscriber.subscribe)("redis-py:news{1Z7}")
+(subscriber.ssubscribe if IS_SHARDED else subscriber.subscribe)("redis-py:news")
 subscriber.get_message(timeout=None)
 in_background(lambda: consume(messages, lambda: subscriber.get_message(timeout=None)["data"]))
 in_background(lambda: consume(items, lambda: redis.brpop("redis-py:queue")[1]))

@@ -6,8 +6,6 @@ import { until } from '../../../../../scripts/testing/eventually.ts';
 
 export const REDIS_URL = process.env.REDIS_URL ?? '';
 export const IS_SHARDED: boolean = process.env.SHARDS !== '1';
-/** A shard channel can lose messages while its slot moves. This tag is in slot 5461, which stays. */
-export const CHANNEL_TAG = '{1Z7}';
 /** Longer than any failover. */
 export const PATIENTLY = { timeoutMs: 60_000, intervalMs: 20 };
 

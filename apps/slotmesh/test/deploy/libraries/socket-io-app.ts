@@ -9,7 +9,6 @@ import { Server } from 'socket.io';
 import { io as connect } from 'socket.io-client';
 import { until } from '../../../../../scripts/testing/eventually.ts';
 import {
-  CHANNEL_TAG,
   IS_SHARDED,
   Ledger,
   onError,
@@ -25,7 +24,7 @@ async function startServer(): Promise<Server> {
   );
   const http = createServer();
   const adapter = IS_SHARDED
-    ? createShardedAdapter(publisher, subscriber, { channelPrefix: CHANNEL_TAG })
+    ? createShardedAdapter(publisher, subscriber)
     : createAdapter(publisher, subscriber);
   const server = new Server(http, { adapter });
   await once(http.listen(0, '127.0.0.1'), 'listening');

@@ -18,6 +18,7 @@ export function pingCommand(context: CommandContext, args: Arguments, reply: Rep
     return;
   }
   const { session } = context;
+  context.server.messages.pinged(session, args);
   if (session.isPrimaryLink && args.count === 2) {
     context.server.messages.readNote(args);
   } else if (session.reply.protocol === 2 && session.subscriptionCount > 0) {

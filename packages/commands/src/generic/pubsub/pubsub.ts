@@ -34,7 +34,7 @@ function subscribe(context: CommandContext, args: Arguments, kind: SubscriptionK
   for (let i = 1; i < args.count; i++) {
     pubsub.add(session, kind, args.buffer, args.starts[i], args.ends[i]);
   }
-  if (!context.isInner) messages.subscribed(session);
+  if (!context.isInner) messages.subscribed(session, args);
 }
 
 export function unsubscribeCommand(context: CommandContext, args: Arguments): void {

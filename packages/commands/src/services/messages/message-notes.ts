@@ -20,11 +20,13 @@ const NUMBERING = new RegExp(
   `^${NUMBERING_HEAD} (\\d{1,16}) (\\d{1,16})((?: [\\w-]+:\\d{1,16})*)$`,
 );
 const NUMBERING_BYTES_MAX = 4096;
+/** A subscriber that was away during more terms has a gap. */
+export const TERMS_MAX = 16;
 
 /** Stands for a message that gets no number, so that its unit is in the stream. */
 export const UNNUMBERED_NOTE: Arguments = new CommandBuffer().begin(PING);
 
-/** The time of one leader. Its messages follow the number `after`. */
+/** The time of one leader, or its part from one arrival of slots to the next. Its messages follow the number `after`. */
 export interface Term {
   readonly name: string;
   readonly after: number;

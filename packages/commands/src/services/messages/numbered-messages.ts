@@ -1,7 +1,9 @@
 // Hot path with durable writes: per published message. The leader numbers the messages of its shard and sends them through the stream,
 // so every member has each message that a subscriber has got. A proxy resumes from its last number: docs/internals/messages.md.
 
+import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
+import { latin1Of } from '../../bytes/bytes.ts';
 import type { Ports } from '../../ports/ports.ts';
 import type { ReplicationPort } from '../../ports/replication-port.ts';
 import type { Session } from '../../sessions/session.ts';
@@ -17,23 +19,25 @@ import {
   MessageNote,
   numberingNote,
   numberingOfNote,
+  TERMS_MAX,
   type Term,
   UNNUMBERED_NOTE,
 } from './message-notes.ts';
 import { EntryFlag, MessageRun, RUN_BYTES_MAX } from './message-run.ts';
+import { moveOf, NotedMoves } from './noted-moves.ts';
 import {
   type MessagePosition,
   ResumingSubscribers,
   type Resumption,
 } from './resuming-subscribers.ts';
 
-/** A subscriber that was away during more terms has a gap. */
-const TERMS_MAX = 16;
 /** The position of an idle subscriber is renewed before the run drops it. */
 const RENEWAL_BYTES = RUN_BYTES_MAX / 4;
 /** It is also renewed after this many messages, at most once in the interval, so that a resumption has little to search. */
 const RENEWAL_COUNT = 1024;
 const RENEWAL_INTERVAL_MS = 1000;
+/** The argument of a PING that announces subscriptions which follow their slot. */
+const MOVED = /^slotmesh-moved (\w{1,64})$/;
 const NOT_LEADING = 'TRYAGAIN This node does not lead its shard';
 
 interface MessageParts {
@@ -57,6 +61,9 @@ interface Known {
 }
 
 export class NumberedMessages {
+  readonly moves: NotedMoves = new NotedMoves();
+  /** The move that the next SSUBSCRIBE of a proxy follows. */
+  readonly #followed = new Map<Session, string>();
   readonly #server: MessageParts;
   readonly #subscribers: ResumingSubscribers;
   readonly #note = new MessageNote();
@@ -124,14 +131,15 @@ export class NumberedMessages {
     return receivers;
   }
 
-  /** Begins a term, unless this node has one. */
+  /** Begins a term, unless this node has one, and one for each arrival of slots. */
   #lead(isAlone: boolean): Known {
-    if (this.#known !== null && this.#hasTerm) return this.#known;
+    if (this.#known !== null && this.#hasTerm && !this.moves.hasPending) return this.#known;
     const { id, offset } = this.#server.availability.replicationFacts;
     const known = this.#known ?? newKnown(0, offset);
-    known.terms = [...known.terms, { name: `${id}-${offset}`, after: known.run.last }].slice(
-      -TERMS_MAX,
-    );
+    const own = `${id}-${offset}`;
+    const names = [...(this.#hasTerm ? [] : [own]), ...this.moves.takeTermNames(own)];
+    const begun = names.map((name) => ({ name, after: known.run.last }));
+    known.terms = [...known.terms, ...begun].slice(-TERMS_MAX);
     this.#known = known;
     this.#hasTerm = true;
     this.#feed(this.#numberingNote(), isAlone);
@@ -208,6 +216,7 @@ export class NumberedMessages {
   /** The role has changed, or durable writes have begun or ended. */
   stateChanged(): void {
     const { durableReplies, availability, ports } = this.#server;
+    if (availability.isReplica) this.moves.clear();
     if (!this.#hasTerm || durableReplies !== null) return;
     this.#hasTerm = false;
     const { durable, topology } = ports.cluster!;
@@ -221,10 +230,12 @@ export class NumberedMessages {
     availability.whenIdle(() => this.#feed(this.#numberingNote(), true));
   }
 
-  /** To be called before shard subscriptions end with their slots. A proxy would take that for a move, and forget its position. */
-  slotsLost(): void {
-    const topology = this.#server.ports.cluster?.topology;
-    if (this.#hasTerm && topology?.isReplica(topology.self)) this.#closeCovered();
+  /** To be called before shard subscriptions end with their slots. A proxy resumes them at the successor, or at the target of a move. */
+  slotsLost(slots: SlotSet): void {
+    if (!this.#hasTerm) return;
+    const { topology } = this.#server.ports.cluster!;
+    if (topology.isReplica(topology.self)) this.#closeCovered();
+    else this.#subscribers.sendDeparture(this.moves.departureOf(slots));
   }
 
   /** The proxies resume at the successor. */
@@ -243,6 +254,15 @@ export class NumberedMessages {
 
   forget(session: Session): void {
     this.#subscribers.all.delete(session);
+    this.#followed.delete(session);
+  }
+
+  /** Takes each PING of a client. */
+  pinged(session: Session, args: Arguments): void {
+    if (!this.#subscribers.all.has(session)) return;
+    const id = args.count === 2 ? MOVED.exec(latin1Of(args, 1))?.[1] : undefined;
+    if (id === undefined) this.#followed.delete(session);
+    else this.#followed.set(session, id);
   }
 
   /** Whether some messages of a subscriber get numbers. */
@@ -252,8 +272,11 @@ export class NumberedMessages {
   /** The error for a proxy that subscribes at a node which cannot give it a position now; otherwise null. */
   refusal(session: Session, kind: SubscriptionKind): string | null {
     const resumption = this.#subscribers.all.get(session);
-    if (resumption === undefined || this.#isLeading) return null;
+    if (resumption === undefined) return null;
     const { availability, ports } = this.#server;
+    // Such a node may yet get durable writes, or give its cluster up.
+    if (ports.cluster?.automation?.awaitsShape) return NOT_LEADING;
+    if (this.#isLeading) return null;
     const isInMode = ports.cluster?.durable?.moves.isInMode === true;
     if (resumption === null) {
       return isInMode && (kind === 'shardChannels' || this.#coversChannels) ? NOT_LEADING : null;
@@ -262,7 +285,7 @@ export class NumberedMessages {
   }
 
   /** To be called when a command has begun subscriptions. */
-  subscribed(session: Session): void {
+  subscribed(session: Session, args: Arguments): void {
     const subscribers = this.#subscribers;
     const resumption = subscribers.all.get(session);
     if (resumption === undefined || session.subscriptionCount < (resumption?.count ?? 0)) return;
@@ -270,7 +293,12 @@ export class NumberedMessages {
     const known = hasNumbers ? this.#lead(false) : null;
     subscribers.all.set(session, null);
     if (known === null) return;
-    if (resumption === null || this.#resume(session, known, resumption.from)) {
+    const move = this.#followed.get(session);
+    const isComplete =
+      resumption === null
+        ? move === undefined || this.#follow(session, known, move, args)
+        : this.#resume(session, known, resumption.from);
+    if (isComplete) {
       subscribers.sendPosition(session, this.#position(known.run.last), this.#coversChannels);
     } else subscribers.sendGap(session);
     // A leader that has been replaced must give no position, and declare no gap.
@@ -280,12 +308,25 @@ export class NumberedMessages {
   /** Returns false if the subscriber may have missed a message. */
   #resume(session: Session, { run, terms }: Known, from: MessagePosition): boolean {
     const index = terms.findIndex(({ name }) => name === from.term);
-    // The slots of the subscriptions have moved here.
-    if (index < 0 && from.shard !== this.#shardId) return true;
+    const { shardChannels } = session.names;
+    // Channels and patterns have moved here, which only a single shard numbers.
+    if (index < 0 && from.shard !== this.#shardId) return shardChannels.count === 0;
+    const names = shardChannels.table?.bytesOfOwn(shardChannels) ?? [];
+    const slots = SlotSet.from(Array.from(names, (name) => keySlot(name)));
+    if (slots.count > 0 && this.moves.mayHaveArrived(terms.slice(index + 1), slots)) return false;
     const end = Math.min(run.last, ...terms.slice(index + 1).map(({ after }) => after));
     if (index < 0 || from.number > end || from.number < run.seenAfter) return false;
     this.#subscribers.sendPosition(session, this.#position(from.number), this.#coversChannels);
     return this.#subscribers.replay(session, run, from.number);
+  }
+
+  /** The same for the channels of an SSUBSCRIBE, whose messages the subscriber has got up to a move of their slot. */
+  #follow(session: Session, { run, terms }: Known, move: string, args: Arguments): boolean {
+    const index = terms.findLastIndex((term) => moveOf(term) === move);
+    if (index < 0 || terms[index].after < run.seenAfter) return false;
+    const slots = SlotSet.of(keySlot(args.buffer.subarray(args.starts[1], args.ends[1])));
+    if (this.moves.mayHaveArrived(terms.slice(index + 1), slots)) return false;
+    return this.#subscribers.replayArrived(session, run, terms[index].after, args);
   }
 
   // ---- at a replica ----------------------------------------------------------------------------------------------
@@ -323,6 +364,7 @@ export class NumberedMessages {
   clear(): void {
     this.#known = null;
     this.#hasTerm = false;
+    this.moves.clear();
   }
 }
 

@@ -1,6 +1,8 @@
 // Hot path: per numbered message. The connections on which a proxy subscribes, and what they get beside the messages: numbers, and
 // positions from which the proxy can resume at another node. docs/internals/messages.md has the format.
 
+import type { Arguments } from '@slotmesh/resp';
+import { latin1, latin1Of } from '../../bytes/bytes.ts';
 import type { Session } from '../../sessions/session.ts';
 import type { Pushes } from '../notifications/pushes.ts';
 import type { Audience, PubSub } from '../notifications/subscriptions.ts';
@@ -22,10 +24,11 @@ export interface Resumption {
 
 /** Precedes the deliveries of a numbered message. Its number follows them. */
 const OPENING = 0;
+const EVERYONE: Audience = { admits: () => true };
 
 /** The value of HELLO's option MESSAGES. Null if the subscriber begins anew. */
 export function parseResumption(text: string): Resumption | null {
-  const match = /^(\S{1,64}) (\S{1,64}) (\d{1,16}) (\d{1,16})$/.exec(text);
+  const match = /^(\S{1,64}) (\S{1,128}) (\d{1,16}) (\d{1,16})$/.exec(text);
   if (match === null) return null;
   const [, shard, term, number, count] = match;
   return { from: { shard, term, number: Number(number) }, count: Number(count) };
@@ -72,6 +75,14 @@ export class ResumingSubscribers implements Audience {
     this.#send(session, 'gap');
   }
 
+  /** Names the move with which the next subscriptions end. Null: their slots were lost in another way. */
+  sendDeparture(move: string | null): void {
+    for (const session of this.all.keys()) {
+      if (session.names.shardChannels.count > 0)
+        this.#send(session, move ? `moved ${move}` : 'moved');
+    }
+  }
+
   #send(session: Session, text: string): void {
     this.#pushes.to(session).simple(text);
   }
@@ -94,6 +105,26 @@ export class ResumingSubscribers implements Audience {
       if ((entry.flags & EntryFlag.omitted) !== 0) return false;
       this.#pubsub.publishTo(session, sharded, entry.channel, entry.text, this);
       this.close(entry.number);
+    }
+    return true;
+  }
+
+  /**
+   * The same for the channels of one SSUBSCRIBE. The connection may have later numbers for other channels, so these messages get none.
+   * A position has to follow them, and they count only with it.
+   */
+  replayArrived(session: Session, run: MessageRun, number: number, args: Arguments): boolean {
+    const bucket = bucketOf(args.buffer.subarray(args.starts[1], args.ends[1]));
+    const hasMessages = run.mayHaveAfter(number, bucket);
+    if (hasMessages && number < run.keptAfter) return false;
+    const names = new Set(Array.from({ length: args.count - 1 }, (_, i) => latin1Of(args, i + 1)));
+    this.#pushes.to(session).integer(OPENING);
+    for (const entry of hasMessages ? run.after(number) : []) {
+      if (entry.bucket !== bucket || (entry.flags & EntryFlag.sharded) === 0) continue;
+      if ((entry.flags & EntryFlag.omitted) !== 0) return false;
+      const { channel, text } = entry;
+      if (names.has(latin1(channel, 0, channel.length)))
+        this.#pubsub.publishTo(session, true, channel, text, EVERYONE);
     }
     return true;
   }

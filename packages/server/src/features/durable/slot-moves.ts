@@ -22,6 +22,8 @@ export class SlotMoves implements DurableMovePort {
   #withheld = SlotSet.EMPTY;
   #wasDown = false;
   #wasOn = false;
+  /** The move that the numbered messages were last told of. */
+  #noted: Move | null = null;
   /** The term and the note at the last search for keys of other shards. */
   #swept: { readonly moves: Moves | null; readonly note: Move | null } = {
     moves: null,
@@ -94,6 +96,11 @@ export class SlotMoves implements DurableMovePort {
   update(): void {
     const { record, moves, withheld, holdsReplies, isDown } = this.#owner.machine;
     const { processor } = this.#parts.server;
+    const move = holdsReplies ? (moves?.note ?? record?.move ?? null) : null;
+    if (move !== null && move !== this.#noted) {
+      processor.messages.moves.note(move.id, move.slots, move.target.lineage === record?.lineage);
+    }
+    this.#noted = move;
     // A candidate may have inherited the keys of a move that it does not know of. FLUSHALL must not delete them.
     const inherited = holdsReplies && moves === null ? processor.moves.shardImports.list() : [];
     const slots = inherited.reduce((all, one) => all.union(one.slots), withheld);

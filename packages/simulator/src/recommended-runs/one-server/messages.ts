@@ -5,7 +5,7 @@ import type { Push } from '@slotmesh/resp';
 import type { Line } from '../../applications/line.ts';
 import { keepAlive } from '../../applications/proxy.ts';
 import { countUp } from '../../collections.ts';
-import { primaryOf } from '../../durable-writes/shards.ts';
+import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
 import { InvariantError, type Verdict } from '../../invariants/invariant.ts';
 import type { Story } from '../../story.ts';
 import type { Observer, SimNode } from '../../world/contract.ts';
@@ -40,6 +40,11 @@ export class Messages implements Observer {
   readonly #renewedMs = new Map<SimNode, number>();
   /** Those that have ended and are not judged yet. */
   readonly #ended: Subscription[] = [];
+  /** The latest such time of a node that has led the shard afterwards. Its replicas have dropped the messages that it lacked. */
+  #forgottenMs = 0;
+  /** The record that has the slot, and since when. */
+  #lineage = '';
+  #movedMs = Number.NEGATIVE_INFINITY;
   #subscription: Subscription | null = null;
   #publisher: Line | null = null;
   #openCount = 0;
@@ -58,6 +63,17 @@ export class Messages implements Observer {
 
   dataReplaced(node: SimNode): void {
     this.started(node);
+  }
+
+  noted(what: string, _detail: string, leader: SimNode | null): void {
+    if (what !== 'chosen' || leader === null) return;
+    const machine = machineOf(leader);
+    const { record } = machine;
+    if (record === null || !machine.slotsOf(record).has(this.#slot)) return;
+    this.#forgottenMs = Math.max(this.#forgottenMs, this.#renewedMs.get(leader) ?? 0);
+    if (this.#lineage !== '' && this.#lineage !== record.lineage)
+      this.#movedMs = this.#scene.world.nowMs;
+    this.#lineage = record.lineage;
   }
 
   publish(): void {
@@ -151,7 +167,8 @@ export class Messages implements Observer {
     }
   }
 
-  /** Messages are kept in memory. So there may be a gap if the primary has not run with its data since the subscriber's last message. */
+  /** Messages are kept in memory. So there may be a gap if a primary has not run with its data since the subscriber's last message.
+   * Messages stay with their shard, so there may also be one if the slot has moved since. */
   #closed(subscription: Subscription): void {
     const { world, outcomes } = this.#scene;
     if (subscription !== this.#subscription) return;
@@ -162,6 +179,7 @@ export class Messages implements Observer {
     const primary = primaryOf(world, this.#slot);
     const mayHaveGap =
       this.#outages.hasFailedSince(this.#slot, completeMs) ||
+      Math.max(this.#forgottenMs, this.#movedMs) >= completeMs ||
       (primary !== undefined && (this.#renewedMs.get(primary) ?? 0) >= completeMs);
     if (!mayHaveGap)
       this.#demand(
