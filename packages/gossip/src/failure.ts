@@ -132,7 +132,6 @@ export function onFail(context: GossipContext, message: FailMessage): void {
     topology.addFailureReport(node, reporter, nowMs);
     context.reported.add(node);
   }
-  if (reporter === node) context.selfReported.add(node);
   if (topology.isFail(node)) return;
   topology.markFail(node, nowMs);
   dirty.save = true;
@@ -153,19 +152,17 @@ export function noteReachable(context: GossipContext, node: NodeIndex): void {
 
 /**
  * Clears fail. A replica or a primary without slots is simply back. A primary with slots may be
- * about to be replaced, so it has to wait until that would have happened. With durable writes a
- * step-down is over when the primary ends it, as a cache does that starts empty: the record decides who serves.
+ * about to be replaced, so it has to wait until that would have happened. With durable writes the
+ * record decides who serves, so a primary is back as soon as it has loaded its data and has not stepped down.
  */
 function clearFailIfOver(context: GossipContext, node: NodeIndex): void {
   const { topology, options, nowMs, dirty } = context;
   const sinceMs = nowMs - topology.failTimeMs(node);
   const undoMs = options.nodeTimeoutMs * FAIL_UNDO_MULTIPLIER;
-  const hasWithdrawn =
-    context.selfReported.has(node) && topology.hasStatus(node, StatusBit.durableWrites);
-  if (!hasWithdrawn && topology.isVoter(node) && sinceMs <= undoMs) return;
+  const isDurable = topology.hasStatus(node, StatusBit.durableWrites);
+  if (!isDurable && topology.isVoter(node) && sinceMs <= undoMs) return;
   if (topology.hasStatus(node, StatusBit.steppedDown)) return;
   topology.clearFail(node);
-  context.selfReported.delete(node);
   dirty.save = true;
   dirty.state = true;
   const wasReplica = topology.isReplica(node);

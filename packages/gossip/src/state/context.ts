@@ -222,8 +222,6 @@ export class GossipContext {
   lastExtensions: LastExtensions | null = null;
   /** The nodes about which the table may have failure reports. */
   readonly reported: Set<NodeIndex> = new Set();
-  /** The members that have reported themselves as failed, because they have stepped down. */
-  readonly selfReported: Set<NodeIndex> = new Set();
   /** The time of the last PING to a member whose lateness all members know of; see warnings.ts. */
   readonly warned: Map<NodeIndex, Millis> = new Map();
   /** The last answer that has come late, and until when this node takes no part in warnings. */
@@ -403,7 +401,6 @@ export class GossipContext {
     this.refusals.forget(node);
     this.agreements.forget(node);
     this.reported.delete(node);
-    this.selfReported.delete(node);
     this.warned.delete(node);
     this.reconnectNow.delete(node);
     this.settledClaims.delete(node);

@@ -120,6 +120,18 @@ describe('a shard with durable writes', () => {
     },
   );
 
+  it('counts as working again as soon as its primary is back, however late it was marked as failed', () => {
+    const cluster = new DurableCluster({ directives: ALWAYS });
+    const { topology } = cluster.nodes[1].server.cluster!;
+    const primary = topology.find(cluster.idOf(P));
+    cluster.kill(P, R1, R2);
+    cluster.until(() => topology.isFail(primary));
+    cluster.start(P, R1, R2);
+    cluster.settled(3);
+    cluster.advance(1500);
+    expect(topology.isFail(primary)).toBe(false);
+  });
+
   // The order of the node ids decides which of the two would give way.
   it.each([1, 2])(
     'outbids a primary that has stepped down with its config epoch, seed %i',
