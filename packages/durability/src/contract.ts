@@ -128,6 +128,8 @@ export interface DurabilityFacts {
   isDisposable?(): boolean;
   /** Whether a node is silent, and one with another id has taken its place. @internal */
   isReplaced?(node: string): boolean;
+  /** Whether the cluster's table lacks a node. @internal */
+  isUnknown?(node: string): boolean;
   /** Whether a node is loading the files of its start, and makes progress. @internal */
   isLoading?(node: string): boolean;
   /** Whether a replica of this primary is getting on with its synchronization. @internal */

@@ -27,7 +27,11 @@ export class LostCopies {
   covers({ members }: ShardRecord): boolean {
     const { facts } = this.#context;
     const others = members.filter((copy) => !this.#isReported(copy));
-    return others.length < members.length && others.every(({ node }) => facts.isReplaced?.(node));
+    // A member has known the other members, so an operator has removed those that it does not know.
+    const wasMember = members.some(({ node }) => node === facts.self().node);
+    const isGone = ({ node }: Member): boolean =>
+      facts.isReplaced?.(node) === true || (wasMember && facts.isUnknown?.(node) === true);
+    return others.length < members.length && others.every(isGone);
   }
 
   /** Asks the members of these records, this node too. */

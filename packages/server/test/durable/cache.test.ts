@@ -132,6 +132,17 @@ describe('a cache', () => {
     expect(cluster.ask(cluster.settled(3), 'GET b')).toBe('old');
   });
 
+  it('does not wait for a member that an operator has removed', () => {
+    const cluster = newCache();
+    const removed = cluster.idOf(2);
+    cluster.kill(0, 1, 2);
+    cluster.start(0, 1);
+    expectDown(cluster, 0, 1);
+    const primary = cluster.ask(0, 'ROLE')[0] === 'master' ? 0 : 1;
+    for (const node of [primary, 1 - primary]) cluster.ask(node, `CLUSTER FORGET ${removed}`);
+    expectEmpty(cluster, 2);
+  });
+
   it('serves no key of a stale node', () => {
     const cluster = newCache();
     outdatePrimary(cluster);

@@ -225,6 +225,10 @@ export class ShardFacts implements DurabilityFacts {
     return topology.isPrimary(namesakes[0]) && !topology.isVoter(namesakes[0]);
   }
 
+  isUnknown(id: string): boolean {
+    return this.#parts.cluster.topology.find(id) === NO_NODE;
+  }
+
   placeOf(id: string): Place | undefined {
     return this.#places.get(id);
   }
