@@ -349,6 +349,33 @@ describe('a gap', () => {
     expect([subscriber.isClosed, heard(subscriber)]).toEqual(expected);
   });
 
+  it('does not follow if a snapshot has begun and has not replaced the data', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const resume = scene.pauseProxy();
+    const { cluster } = scene;
+    const cut = (isCut: boolean) => [1, 2].map((other) => cluster.setCut(0, other, isCut));
+    // Node 0 has a write that its successor lacks, and cannot store the snapshot that it needs therefore.
+    cut(true);
+    scene.direct(0).send('SET', 'lost', '1');
+    cluster.advance(10);
+    const { disk, server } = cluster.nodes[0];
+    disk.intercept = ({ path }, proceed) =>
+      proceed(/nodes|appendonly/.test(path) ? undefined : { code: 'ENOSPC', message: 'full' });
+    const cleared = vi.spyOn(server.processor.messages, 'clear');
+    scene.until(() => [1, 2].some((node) => scene.status(node, 'role') === 'leader'));
+    const successor = [1, 2].find((node) => scene.status(node, 'role') === 'leader') as number;
+    cut(false);
+    scene.until(() => scene.info(successor, 'sync_full:') > 0);
+    cluster.advance(300);
+    expect(cleared).not.toHaveBeenCalled();
+    disk.intercept = null;
+    scene.leader();
+    expect(cleared).toHaveBeenCalled();
+    resume();
+    expect(subscriber.isClosed).toBe(false);
+  });
+
   it('follows when the missed messages exceed the output limit of the node', () => {
     const scene = new DurableScene({
       directives: { 'client-output-buffer-limit': 'pubsub 100kb 0 0' },

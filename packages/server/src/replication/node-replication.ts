@@ -336,7 +336,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     const { messages } = this.#processor;
     const hasSkipped = kind === 'partialSyncAccepted' && this.#machine.hasSkipped;
     if (kind === 'replicaOnline' || kind === 'partialSyncGranted') messages.replicaJoined();
-    else if (kind === 'fullSyncStarted' || hasSkipped) messages.clear();
+    else if (hasSkipped) messages.clear();
   }
 
   /** A script that is paused has to be over first. */

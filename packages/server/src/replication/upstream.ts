@@ -79,6 +79,7 @@ export class Upstream implements PrimaryLinkListener {
       empty: () => {
         parts.dataReplaced();
         owner.processor().dataset.empty();
+        owner.processor().messages.clear();
         parts.watcher?.emptied();
       },
     });
