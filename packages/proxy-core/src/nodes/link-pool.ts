@@ -12,6 +12,8 @@ const FREE_TIMEOUT_MS = 60_000;
 const REPLACED_TIMEOUT_MS = 2_000;
 /** How long it may take to learn that a node without slots is a primary, which can be importing its first slot. */
 const UNKNOWN_TIMEOUT_MS = 5_000;
+/** How long a node has for the login and for OPEN. The command has not been sent by then, so it goes to a new connection. */
+const START_TIMEOUT_MS = 5_000;
 
 /** The free connections for one protocol. */
 export class LinkPool {
@@ -79,7 +81,9 @@ export class LinkPool {
       const limitMs = wasOwner ? REPLACED_TIMEOUT_MS : UNKNOWN_TIMEOUT_MS;
       const isSilent = nowMs - Math.max(sinceMs, link.activeMs) > limitMs;
       const isGone = isSilent || (wasOwner && !link.node.isReachable);
-      if (!isPrimary && isGone && link.waiting > 0) link.close();
+      // A blocked command may be silent for ever, but the commands before it may not.
+      const isStuck = link.isStarting && nowMs - link.activeMs > START_TIMEOUT_MS;
+      if ((isStuck || (!isPrimary && isGone)) && link.waiting > 0) link.close();
     }
     for (const [node, links] of this.#free) {
       const kept = links.filter((link) => {

@@ -174,3 +174,7 @@ function asEval(args: Arguments, text: Uint8Array): Arguments {
   const name = isWord(args, 0, 'EVALSHA') ? EVAL : EVAL_RO;
   return withChanges(args, new Map([name, text].entries()));
 }
+
+export function runsScript({ command }: RoutedRequest): boolean {
+  return command !== null && (command.flags & CommandFlag.script) !== 0;
+}

@@ -12,7 +12,6 @@
 // A side link carries requests at which the node may close the connection (`shared-links.ts`). It begins with PING, so that a node which
 // refuses one request differs from an address that closes every connection.
 
-import { CommandFlag } from '@slotmesh/command-table';
 import { encodeCommand, ProtocolError } from '@slotmesh/resp';
 import {
   type ClusterNode,
@@ -44,7 +43,7 @@ import {
 } from './batch-replies.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
-import { LinkScripts } from './link-scripts.ts';
+import { LinkScripts, runsScript } from './link-scripts.ts';
 import type { BrokenLink, LostRequest, RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
 import type { SentScripts } from './sent-scripts.ts';
@@ -171,6 +170,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** Whether the node owes a reply, and has been silent for a while. */
   hasStalled(nowMs: number): boolean {
     return this.waiting > 0 && nowMs - this.activeMs > STALL_MS;
+  }
+
+  /** Whether requests wait for the greeting or for OPEN. */
+  get isStarting(): boolean {
+    return !this.#isReady || this.#isOpening;
   }
 
   /** Sends no further request until the node has sent something. */
@@ -590,8 +594,4 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
 function followsRefusal(entry: LinkEntry): boolean {
   return !(entry instanceof Uint8Array) && (entry as PendingRequest).lane.isOrderAtRisk;
-}
-
-function runsScript({ command }: RoutedRequest): boolean {
-  return command !== null && (command.flags & CommandFlag.script) !== 0;
 }

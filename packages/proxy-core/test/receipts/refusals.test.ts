@@ -1,6 +1,7 @@
 // A durable shard that refuses commands for a while: the proxy's clients get no error, and their commands keep their order.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Receipts } from '../../../commands/src/services/receipts/receipts.ts';
 import { durableShard, heal, holdReplies, repliesTo, sendLines } from '../support/durable-shard.ts';
 import { shown } from '../support/operator.ts';
 import { last } from '../support/single-shard.ts';
@@ -199,4 +200,17 @@ it('a write that is lost after a refused OPEN is sent again', () => {
   cluster.setDelay(0, 0);
   heal(scene);
   expect([client.next(), client.call('GET', 'n')]).toEqual([1, '1']);
+});
+
+it('a blocking command does not wait for ever on a connection whose OPEN is never answered', () => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const client = scene.connect();
+  cluster.call(0, 'RPUSH', 'jobs', 'one');
+  const swallowed = vi.spyOn(Receipts.prototype, 'execute').mockReturnValueOnce(true);
+  onTestFinished(() => swallowed.mockRestore());
+  client.send('BLPOP', 'jobs', '0');
+  cluster.advance(10_000);
+  expect(swallowed.mock.calls.length).toBeGreaterThan(1);
+  expect(client.received).toEqual([['jobs', 'one']]);
 });
