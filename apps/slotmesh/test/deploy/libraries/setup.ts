@@ -150,6 +150,11 @@ export class Setup {
       env: { ...process.env, REDISCLI_AUTH: this.#password },
     });
     this.#children.set(port, child);
+    child.once('exit', (code, signal) => {
+      if (child.killed && (code === 0 || signal === 'SIGKILL')) return;
+      const end = readFileSync(`${port}.log`, 'utf8').slice(-5000);
+      throw new Error(`the process at ${port} has ended with ${signal ?? code}:\n${end}`);
+    });
   }
 
   async #stop(port: number, signal: NodeJS.Signals): Promise<void> {
