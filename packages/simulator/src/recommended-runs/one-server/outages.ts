@@ -46,6 +46,7 @@ export class Outages implements Observer {
   /** By the slot that clients use. */
   readonly #shards = new Map<number, Shard>();
   #hasServed = false;
+  #wasFounded = false;
   /** Until this time, the proxy may wait for a cluster whose founding was given up. */
   #refoundedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -94,10 +95,13 @@ export class Outages implements Observer {
     }
   }
 
-  /** Nodes that give a founding up take new ids, and found another cluster. */
+  /** Nodes that give a founding up, or lose their volumes during it, take new ids and found another cluster. */
   executed(_node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
-    if (ok && command.kind === 'reset' && command.hard && !this.#hasServed)
+    if (!ok || this.#hasServed) return;
+    const isFounding = command.kind === 'addSlots' && [...command.slots].includes(0);
+    if ((command.kind === 'reset' && command.hard) || (isFounding && this.#wasFounded))
       this.#refoundedUntilMs = this.#scene.world.nowMs + OTHER_CLUSTER_MS;
+    this.#wasFounded ||= isFounding;
   }
 
   /** How often the cache of this slot has started empty. */
