@@ -40,7 +40,7 @@ export interface DurablePort {
   readonly expectsReplicas?: boolean;
   /** Names the shard's record from one command of an operator to the next. Null unless the mode is on. @internal */
   readonly era?: string | null;
-  /** The node has saved records, and learns only after its load whether one is that of its shard. @internal */
+  /** The node has no slots, or learns only after its load whether a saved record is that of its shard. @internal */
   readonly mayBeOn?: boolean;
   /** A text that changes with the shard's members. @internal */
   readonly members?: string;

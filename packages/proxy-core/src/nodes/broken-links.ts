@@ -73,11 +73,12 @@ function resume(
 
 /** Asks the primary of a slot of the link. If that one does not know the link, the slot may have moved, so all primaries are asked. */
 function* askFor(host: BrokenLinkHost, ticket: string, slot: number): Task<Receipts | null> {
-  const bytes = encodeCommand([RECEIPTS_COMMAND, 'CLOSE', ticket]);
+  const close = (one: number): Uint8Array =>
+    encodeCommand([RECEIPTS_COMMAND, 'CLOSE', ticket, String(one)]);
   const ask = (one: number): Task<Uint8Array> =>
     callBatch(
       host,
-      { slot: one, bytes, replyCount: 1, isRead: true, needsPrimary: true },
+      { slot: one, bytes: close(one), replyCount: 1, isRead: true, needsPrimary: true },
       host.ownCaller,
     );
   const reply = yield* ask(slot);

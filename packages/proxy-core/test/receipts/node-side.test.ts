@@ -2,9 +2,10 @@
 
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { expect, it } from 'vitest';
+import { DurableScene } from '../support/durable-messages.ts';
 import { durableShard, heal, infoNumber, leaderOf } from '../support/durable-shard.ts';
 import { shown } from '../support/operator.ts';
-import { VirtualClient } from '../support/virtual-proxy.ts';
+import { VirtualClient, VirtualProxy } from '../support/virtual-proxy.ts';
 
 const RECEIPTS = 'SLOTMESH.RECEIPTS';
 
@@ -94,7 +95,7 @@ it('needs a login, and takes no note from a client', () => {
   expect(linkTo(scene, 0).ticket).toMatch(/^-NOAUTH/);
 });
 
-it.each([['OPEN'], ['ACK', '1'], ['END'], ['CLOSE', 'a', 'b'], ['WHAT', '1']])(
+it.each([['OPEN'], ['ACK', '1'], ['END'], ['CLOSE', 'a', '0', 'b'], ['WHAT', '1']])(
   'refuses %s in the wrong form',
   (...words) => {
     const { cluster } = durableShard();
@@ -122,4 +123,19 @@ it('a replica keeps no receipt for a write that has failed there', () => {
   expect(usedBytes()).toBe(before);
   processor.executeUnitFromPrimary(stream, argumentsOf('INCR', 'n'), note);
   expect(usedBytes()).toBeGreaterThan(before);
+});
+
+it('only the owner of a slot says that it does not know a link', () => {
+  const { cluster } = new VirtualProxy();
+  const ask = (node) => shown(cluster.call(node, RECEIPTS, 'CLOSE', 'a/0123456789abcdef', '0'));
+  expect([ask(0), ask(1)]).toEqual([0, expect.stringMatching(/^-CLUSTERDOWN /)]);
+});
+
+it('a node without slots does not pass for one without durable writes', () => {
+  const { cluster } = new DurableScene({ primaries: 2 });
+  const target = cluster.call(0, 'CLUSTER', 'MYID');
+  cluster.call(1, 'CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', '8192', '16383', 'NODE', target);
+  cluster.advance(10_000);
+  expect(cluster.nodes[1].server.cluster.durable.machine.record).toBe(null);
+  expect(shown(cluster.call(1, RECEIPTS, 'OPEN', '30'))).toMatch(/^-TRYAGAIN /);
 });

@@ -5,6 +5,7 @@
 // here after a successor has told the proxy that it has not run.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { InfoField } from '@slotmesh/metrics';
 import { type Arguments, latin1 } from '@slotmesh/resp';
 import { isWord, RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
@@ -66,6 +67,12 @@ export class Receipts {
     return this.#parts.ports.cluster?.durable?.era ?? null;
   }
 
+  /** Whether a node without durable writes may be about to get them, or may stand at the address of a node that has them. */
+  get #isUndecided(): boolean {
+    const { automation, durable } = this.#parts.ports.cluster ?? {};
+    return automation?.awaitsShape === true || durable?.mayBeOn === true;
+  }
+
   /** Whether a note can be written now, and a reply can wait for the members. */
   get #isServing(): boolean {
     const { availability, durableReplies } = this.#parts;
@@ -104,9 +111,9 @@ export class Receipts {
     if (isAcknowledgement && state !== null) this.#acknowledge(state, args);
     else if (args.count === 2 && isWord(args, 1, 'END') && state !== null)
       this.#end(session, state);
-    else if (args.count !== 3 || session.transaction !== null) return false;
-    else if (isWord(args, 1, 'OPEN')) this.#open(session, args);
-    else if (isWord(args, 1, 'CLOSE')) this.#close(session, latin1Of(args, 2));
+    else if (args.count < 3 || args.count > 4 || session.transaction !== null) return false;
+    else if (isWord(args, 1, 'OPEN') && args.count === 3) this.#open(session, args);
+    else if (isWord(args, 1, 'CLOSE')) this.#close(session, args);
     else return false;
     return true;
   }
@@ -129,9 +136,7 @@ export class Receipts {
     }
     this.forget(session);
     if (!isOpened) {
-      // A cluster that is being founded may be about to turn durable writes on.
-      const isWithout =
-        era === null && !availability.isFounding && !ports.cluster?.durable?.mayBeOn;
+      const isWithout = era === null && !this.#isUndecided;
       session.receipts = new ReceiptState('', isWithout ? null : NOT_SERVING, null);
       if (isWithout) session.reply.integer(0);
       else session.reply.error(RECEIPTS_CLOSED);
@@ -147,8 +152,9 @@ export class Receipts {
   }
 
   /** The reply waits for the members, which proves that this node leads and that its successors have what it has. */
-  #close(session: Session, ticket: string): void {
+  #close(session: Session, args: Arguments): void {
     const { reply } = session;
+    const ticket = latin1Of(args, 2);
     const { isReplica, isLoading } = this.#parts.availability;
     const era = this.#era;
     if (isReplica || isLoading || (era !== null && !this.#isServing)) {
@@ -161,6 +167,10 @@ export class Receipts {
     const id = ticket.startsWith(`${era}/`) ? idOf(ticket.slice(`${era}/`.length)) : '';
     const former = this.#sessions.get(id);
     const link = this.table.links.get(id);
+    if (link === undefined && args.count === 4 && !this.#answersFor(countAt(args, 3))) {
+      reply.error('CLUSTERDOWN This node does not serve the slot');
+      return;
+    }
     if (link === undefined || former === session) {
       reply.integer(0);
       return;
@@ -173,6 +183,13 @@ export class Receipts {
       reply.integer(number);
       reply.bulk(bytes, 0, bytes.length);
     }
+  }
+
+  /** Another node may have the address of the slot's primary now. Its lack of a link says nothing. */
+  #answersFor(slot: number): boolean {
+    const { topology } = this.#parts.ports.cluster!;
+    if (this.#era === null && this.#isUndecided) return false;
+    return slot < SLOT_COUNT && topology.ownerOf(slot) === topology.self;
   }
 
   /** END has no reply: the proxy has every reply, and closes the connection. */

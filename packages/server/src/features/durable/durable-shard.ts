@@ -439,7 +439,9 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   }
 
   get mayBeOn(): boolean {
-    return !this.#facts.isLoaded && this.machine.liveRecords.length > 0;
+    const { importingSlots } = this.#parts.cluster.topology;
+    const hasShard = this.#facts.slots().count > 0 || importingSlots.size > 0;
+    return !hasShard || (!this.#facts.isLoaded && this.machine.liveRecords.length > 0);
   }
 
   get members(): string {
