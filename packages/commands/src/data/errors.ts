@@ -13,7 +13,6 @@ export const NO_SUCH_KEY = 'ERR no such key';
 export const WRONG_TYPE = 'WRONGTYPE Operation against a key holding the wrong kind of value';
 export const STRING_TOO_LONG = 'ERR string exceeds maximum allowed size (proto-max-bulk-len)';
 export const BIT_OFFSET_ERROR = 'ERR bit offset is not an integer or out of range';
-export const EXEC_ABORT = 'EXECABORT Transaction discarded because of';
 export const OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";
 export const NOT_SAVED: string =
   "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. " +

@@ -96,3 +96,5 @@ export class QueuedCommands {
     return this.args.next();
   }
 }
+
+export const EXEC_ABORT = 'EXECABORT Transaction discarded because of';

@@ -3,10 +3,9 @@
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { writeError } from '../../data/context.ts';
-import { EXEC_ABORT } from '../../data/errors.ts';
 import { findForWrite } from '../../data/lookup.ts';
 import type { CommandContext } from '../../engine/context.ts';
-import { type QueuedCommands, Transaction } from '../../sessions/transaction.ts';
+import { EXEC_ABORT, type QueuedCommands, Transaction } from '../../sessions/transaction.ts';
 
 export function multiCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
   context.session.transaction = new Transaction();

@@ -6,9 +6,9 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { concatBytes, latin1Bytes } from '@slotmesh/resp/internal';
 import { ENTRY_BYTES } from '../../bytes/numbered-bytes.ts';
-import { EXEC_ABORT } from '../../data/errors.ts';
 import type { ReceiptState } from '../../sessions/receipt-state.ts';
 import type { Session } from '../../sessions/session.ts';
+import { EXEC_ABORT } from '../../sessions/transaction.ts';
 import { Sink } from '../propagation/change-feed.ts';
 import type { Propagation } from '../propagation/propagation.ts';
 import { NoteKind, NoteWriter } from './notes.ts';
