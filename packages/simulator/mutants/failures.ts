@@ -99,7 +99,7 @@ export const FAILURES: readonly Mutant[] = [
     edits: [
       {
         file: 'gossip/src/failure.ts',
-        find: 'if (!hasWithdrawn && topology.isVoter(node) && sinceMs <= undoMs) return;',
+        find: 'if (!isDurable && topology.isVoter(node) && sinceMs <= undoMs) return;',
         replace: 'if (topology.isVoter(node)) return;',
       },
     ],

@@ -1,0 +1,82 @@
+// A subscriber of the proxy follows its shard channel to the target of a move without a loss, or is disconnected.
+
+import { keySlot } from '@slotmesh/crc16-slots';
+import { describe, expect, it } from 'vitest';
+import { DurableScene, heard, Publisher } from '../support/durable-messages.ts';
+
+describe('a move of slots', () => {
+  const SLOT = String(keySlot(new TextEncoder().encode('a')));
+
+  function move(scene: DurableScene, from: number, to: number, first = SLOT, last = first): void {
+    const { cluster } = scene;
+    const target = cluster.call(to, 'CLUSTER', 'MYID') as Uint8Array;
+    const words = ['MIGRATESLOTS', 'SLOTSRANGE', first, last, 'NODE', target];
+    expect(cluster.call(from, 'CLUSTER', ...words)).toBe('OK');
+    cluster.advance(3000);
+    expect(scene.ownerOf('a')).toBe(to);
+  }
+
+  it.each([
+    ['alone', ['SSUBSCRIBE a']],
+    ['beside channels of both shards', ['SSUBSCRIBE a {a}2', 'SSUBSCRIBE b', 'SSUBSCRIBE e']],
+    ['in RESP3', ['HELLO 3', 'SSUBSCRIBE a', 'SSUBSCRIBE b', 'SUBSCRIBE c']],
+  ])('loses no message of a shard channel, %s', (_what, lines) => {
+    const scene = new DurableScene({ primaries: 3 });
+    const subscriber = scene.subscriber(...lines);
+    const connect = () => scene.connect();
+    const publisher = new Publisher(scene, connect, (text) => [['SPUBLISH', 'a', text]]);
+    move(scene, 2, 0);
+    move(scene, 0, 2);
+    move(scene, 2, 1, '10923', '16383');
+    publisher.stop();
+    scene.cluster.advance(5000);
+    publisher.expectHeardBy(subscriber);
+  });
+
+  it('brings a stalled proxy the messages of the target, and none from before the move', () => {
+    const scene = new DurableScene({ primaries: 3 });
+    move(scene, 2, 0);
+    scene.cluster.call(0, 'SPUBLISH', 'a', 'old');
+    move(scene, 0, 2);
+    const subscriber = scene.subscriber('SSUBSCRIBE a', 'SSUBSCRIBE b');
+    const resume = scene.pauseProxy();
+    scene.cluster.call(2, 'SPUBLISH', 'a', 'at the source');
+    move(scene, 2, 0);
+    for (const name of ['a', 'b', '{a}other']) scene.cluster.call(0, 'SPUBLISH', name, name);
+    resume();
+    expect(heard(subscriber).sort()).toEqual(['a', 'at the source', 'b']);
+    expect(subscriber.isClosed).toBe(false);
+  });
+
+  it.each<[string, (scene: DurableScene) => void]>([
+    [
+      'has lost its connection before',
+      (scene) => {
+        scene.cluster.call(2, 'CLIENT', 'KILL', 'TYPE', 'pubsub');
+        move(scene, 2, 0);
+      },
+    ],
+    [
+      'has missed a second move',
+      (scene) => {
+        move(scene, 2, 1);
+        move(scene, 1, 0);
+      },
+    ],
+    [
+      'was away while its slot left and returned',
+      (scene) => {
+        scene.cluster.call(2, 'CLIENT', 'KILL', 'TYPE', 'pubsub');
+        move(scene, 2, 0);
+        move(scene, 0, 2);
+      },
+    ],
+  ])('disconnects a subscriber that %s', (_what, meanwhile) => {
+    const scene = new DurableScene({ primaries: 3 });
+    const subscriber = scene.subscriber('SSUBSCRIBE a');
+    const resume = scene.pauseProxy();
+    meanwhile(scene);
+    resume();
+    expect(subscriber.isClosed).toBe(true);
+  });
+});
