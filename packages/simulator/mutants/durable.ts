@@ -565,9 +565,9 @@ const ROWS: readonly Row[] = [
     edits: [
       {
         file: 'commands/src/engine/gate.ts',
-        find: 'request.crossSlot && cluster.singleShard?.isOn',
+        find: 'cluster.singleShard?.isOn || cluster.automation',
         replace:
-          'request.crossSlot && cluster.singleShard?.isOn && !this.#server.availability.isReplica',
+          '(cluster.singleShard?.isOn && !this.#server.availability.isReplica) || cluster.automation',
       },
     ],
     options: {
