@@ -22,7 +22,7 @@
  *
  * | what this package does | why |
  * |---|---|
- * | repeats the MEET or PING of a handshake until it is answered; afterwards each side sends MEET up to five times, until the other one shows that it knows it | a connection that breaks in a handshake would leave one side knowing the other, but not the reverse |
+ * | repeats the MEET or PING of a handshake until it is answered; afterwards each side sends MEET up to five times, until the other one or a node from its gossip shows that it knows it | a connection that breaks in a handshake would leave one side knowing the other, but not the reverse |
  * | repeats a MEET only to a node that has just answered under the expected id, and accepts a MEET only if its sender also answers at its address | a node of another cluster may have the address by now, and the clusters would merge |
  * | adds an unknown node from gossip under the id in the entry, without a handshake (as Redis 6.2 to 8 and Valkey do) | the same |
  * | ignores the MEET of a forgotten node that still knows other nodes; accepts it after a reset, and then ignores bans from other nodes | FORGET holds, and an operator can add the node again |

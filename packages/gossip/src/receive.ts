@@ -28,6 +28,7 @@ import { askIfBack, noteQuestion } from './links/turns.ts';
 import { noteLateness } from './links/warnings.ts';
 import { onOwnIdAnswer, onOwnIdPing } from './membership/duplicate-id.ts';
 import { acceptMeet, completeHandshake } from './membership/handshake.ts';
+import { notePingOfIntroduced } from './membership/meet-retries.ts';
 import { copyFlags, isStaleConfig, updateRole } from './membership/role.ts';
 import { isOfOtherCluster } from './messages/cluster-id.ts';
 import { noteDigest } from './messages/digest.ts';
@@ -309,6 +310,7 @@ function receivePing(
     return;
   }
   noteQuestion(context, sender);
+  notePingOfIntroduced(context, sender);
   if (message.kind === 'ping') noteAddress(context, sender, link, message.header);
   learn(context, sender, message);
 }

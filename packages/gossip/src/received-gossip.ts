@@ -30,7 +30,7 @@ export function mergeGossip(
     if (isWarning(context, sender, entry)) {
       if (node !== NO_NODE) noteHealth(context, node, sender, false);
       onWarning(context, node);
-    } else if (node === NO_NODE) addGossipedNode(context, entry);
+    } else if (node === NO_NODE) addGossipedNode(context, sender, entry);
     else if (node === topology.self) onEntryAboutSelf(context, sender, entry);
     else if (node === sender) onEntryOfSender(context, sender, entry);
     else mergeEntry(context, sender, node, entry);
@@ -100,7 +100,7 @@ function hasAddress(entry: GossipEntry): boolean {
  * the address instead; but a node of another cluster may have the address by now. If the entry says
  * that the node failed, it is entered as pfail. It becomes fail if this node and a majority agree.
  */
-function addGossipedNode(context: GossipContext, entry: GossipEntry): void {
+function addGossipedNode(context: GossipContext, sender: NodeIndex, entry: GossipEntry): void {
   const { topology, blacklist, dirty, nowMs } = context;
   if ((entry.flags & (NodeFlag.noAddress | NodeFlag.handshake)) !== 0) return;
   if (blacklist.has(entry.node, nowMs)) {
@@ -118,6 +118,7 @@ function addGossipedNode(context: GossipContext, entry: GossipEntry): void {
   const { host, port, altPort, busPort } = entry;
   const address = { host, port, altPort, busPort };
   const node = topology.addNode({ id: entry.node, address, createdMs: nowMs });
+  if (topology.hasStatus(sender, StatusBit.meet)) context.introducers.set(node, sender);
   if ((entry.flags & NodeFlag.replica) !== 0) topology.setReplicaOf(node, NO_NODE);
   topology.setStatus(node, StatusBit.noFailover, (entry.flags & NodeFlag.noFailover) !== 0);
   if ((entry.flags & FAILING) !== 0) topology.markPfail(node);

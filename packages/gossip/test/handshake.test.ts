@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Bench, connect, notices, OPTIONS, ping } from './support.ts';
+import { Bench, connect, entry, notices, OPTIONS, ping, sent } from './support.ts';
 
 const ADDRESS = { host: '10.0.0.5', port: 7000, altPort: 0, busPort: 17000 };
 const { nodeTimeoutMs } = OPTIONS;
@@ -39,5 +39,27 @@ describe('a handshake', () => {
     }
     bench.message(connect(bench), ping('pong', 'a'));
     expect(bench.topology.size).toBe(size);
+  });
+});
+
+describe('a new member that shows no sign of knowing this node, and closes the link', () => {
+  it.each([
+    ['gets the MEET again', false, 1],
+    [
+      'gets no MEET, which would undo a FORGET, once a node from its gossip has sent a PING',
+      true,
+      0,
+    ],
+  ])('%s', (_what, isPinged, meetCount) => {
+    const bench = new Bench();
+    bench.gossip.meet(bench.nowMs, ADDRESS);
+    const first = connect(bench);
+    bench.message(first, ping('pong', 'a', {}, { gossip: [entry('b')] }));
+    bench.message(connect(bench), ping('pong', 'b'));
+    if (isPinged) bench.message(bench.accept(entry('b').host), ping('ping', 'b'));
+    bench.input({ kind: 'linkDown', link: first });
+    const second = connect(bench);
+    bench.message(second, ping('pong', 'a'));
+    expect(sent(bench.run(200)).filter((one) => one.startsWith('meet'))).toHaveLength(meetCount);
   });
 });

@@ -3,7 +3,7 @@
 // A connection can break at any point of a handshake. Then one side knows the other, but not the
 // reverse. So each side marks a new member (`StatusBit.meet`) and sends it a MEET from time to
 // time, until the member shows that it knows this node (`GossipContext.noteKnownBy`). Redis 7.0
-// shows it by a link to this node that outlives a handshake.
+// shows it by a link to this node that outlives a handshake, or through a node of its cluster.
 //
 // The member ignores a MEET while it still waits for its side of an interrupted handshake. So a
 // MEET counts as a try only if a full handshake timeout has passed since the one before.
@@ -22,6 +22,17 @@ interface RepeatedMeet {
   lastMs: number;
   /** The link on which the last MEET was sent. */
   link: LinkId;
+}
+
+/**
+ * Takes the PING or MEET of a known node. If a new member has gossiped about that node, then that member knows this node, or hears of it
+ * from there. It must get no further MEET, because Redis accepts one even after FORGET.
+ */
+export function notePingOfIntroduced(context: GossipContext, node: NodeIndex): void {
+  const introducer = context.introducers.get(node);
+  if (introducer === undefined) return;
+  context.introducers.delete(node);
+  context.noteKnownBy(introducer);
 }
 
 export class MeetRetries {

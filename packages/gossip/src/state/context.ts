@@ -192,6 +192,8 @@ export class GossipContext {
   readonly claimedIds: Map<NodeIndex, string> = new Map();
   /** When an operator ordered the MEET, keyed by handshake row. */
   readonly meetOrderedMs: Map<NodeIndex, Millis> = new Map();
+  /** By node: the new member whose gossip has added it, while that member was marked for a MEET. */
+  readonly introducers: Map<NodeIndex, NodeIndex> = new Map();
   /** Nodes that are said to own slots of this node and that this node has not heard yet. */
   readonly disputes: Set<NodeIndex> = new Set();
   /** Keyed by claimant. */
@@ -395,6 +397,9 @@ export class GossipContext {
     if (topology.hasStatus(node, StatusBit.handshake)) this.handshakes--;
     this.claimedIds.delete(node);
     this.meetOrderedMs.delete(node);
+    for (const [one, introducer] of this.introducers) {
+      if (one === node || introducer === node) this.introducers.delete(one);
+    }
     this.sightings.delete(node);
     this.endNameSearch(node);
     this.proofs.forget(node);
