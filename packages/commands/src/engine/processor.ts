@@ -4,6 +4,7 @@ import { type Command, CommandFlag, type CommandTable } from '@slotmesh/command-
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Extension } from '@slotmesh/extension';
 import { type Arguments, CommandDecoder } from '@slotmesh/resp';
+import { isWord } from '@slotmesh/resp/internal';
 import { writeError } from '../data/context.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import type { SlotMoves } from '../migration/slot-moves.ts';
@@ -313,6 +314,7 @@ export class Processor {
     if (command !== null) this.stats.rejected[command.id]++;
     if (session.receipts !== null)
       this.#server.receipts.refused(session, session.receipts, command, refusal);
+    if (command !== null && isWord(args, 0, 'PING')) this.messages.pinged(session, args);
     if (refusal.startsWith('CLUSTERDOWN')) this.#server.ports.cluster?.cutOff?.noteRefusal();
     if (this.#server.ports.cluster?.sentinel?.drops(session, refusal)) {
       this.#server.drop(session);

@@ -59,11 +59,14 @@ export class Interruptions {
   /** The node has ended a subscription, because it has lost the slot. Without a move, only that shard can continue it. */
   addEnded({ position }: SubscriptionLink, key: string, move: string | null): void {
     if (position === null || this.has(key)) return;
+    if (move !== null) {
+      this.#moves.set(key, move);
+      return;
+    }
     const same = [...this.#all].find(
       (one) => one.position.term === position.term && one.position.number === position.number,
     );
-    if (move !== null) this.#moves.set(key, move);
-    else if (same !== undefined) same.keys.add(key);
+    if (same !== undefined) same.keys.add(key);
     else this.#all.add({ position: { ...position }, keys: new Set([key]), brokenCount: 0 });
   }
 

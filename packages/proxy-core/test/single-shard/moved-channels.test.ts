@@ -33,6 +33,48 @@ describe('a move of slots', () => {
     publisher.expectHeardBy(subscriber);
   });
 
+  it.each<[string, (text: string) => string[][]]>([
+    [
+      'a script',
+      (text) => [['EVAL', "return redis.call('SPUBLISH', KEYS[1], ARGV[1])", '1', 'a', text]],
+    ],
+    ['a transaction', (text) => [['MULTI'], ['INCR', 'a'], ['SPUBLISH', 'a', text], ['EXEC']]],
+  ])('loses no message of %s', (_what, commands) => {
+    const scene = new DurableScene({ primaries: 3 });
+    const subscriber = scene.subscriber('SSUBSCRIBE a');
+    const publisher = new Publisher(scene, () => scene.connect(), commands);
+    move(scene, 2, 0);
+    publisher.stop();
+    scene.cluster.advance(5000);
+    publisher.expectHeardBy(subscriber);
+  });
+
+  it('brings the messages of the target to a user who may only subscribe', () => {
+    const scene = new DurableScene({ primaries: 3, settings: { passLogin: true } });
+    const rules = ['on', '>secret', '&*', '+ssubscribe'];
+    for (const node of scene.cluster.nodes.keys())
+      expect(scene.cluster.call(node, 'ACL', 'SETUSER', 'reader', ...rules)).toBe('OK');
+    const subscriber = scene.subscriber('AUTH reader secret', 'SSUBSCRIBE a');
+    const resume = scene.pauseProxy();
+    move(scene, 2, 0);
+    scene.cluster.call(0, 'SPUBLISH', 'a', 'at the target');
+    resume();
+    expect(heard(subscriber)).toEqual(['at the target']);
+  });
+
+  it('brings a stalled proxy the messages that the target had before its failover', () => {
+    const scene = new DurableScene({ primaries: 3 });
+    const subscriber = scene.subscriber('SSUBSCRIBE a');
+    const resume = scene.pauseProxy();
+    move(scene, 2, 0);
+    scene.cluster.call(0, 'SPUBLISH', 'a', 'before');
+    scene.cluster.nodes[0].kill();
+    scene.cluster.call(scene.leader(2), 'SPUBLISH', 'a', 'after');
+    resume();
+    expect(heard(subscriber)).toEqual(['before', 'after']);
+    expect(subscriber.isClosed).toBe(false);
+  });
+
   it('brings a stalled proxy the messages of the target, and none from before the move', () => {
     const scene = new DurableScene({ primaries: 3 });
     move(scene, 2, 0);

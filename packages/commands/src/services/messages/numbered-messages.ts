@@ -257,7 +257,7 @@ export class NumberedMessages {
     this.#followed.delete(session);
   }
 
-  /** Takes each PING of a client. */
+  /** Takes each PING of a client, also a refused one, because a subscriber's user may lack the right to it. */
   pinged(session: Session, args: Arguments): void {
     if (!this.#subscribers.all.has(session)) return;
     const id = args.count === 2 ? MOVED.exec(latin1Of(args, 1))?.[1] : undefined;
