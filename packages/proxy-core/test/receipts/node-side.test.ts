@@ -95,13 +95,18 @@ it('needs a login, and takes no note from a client', () => {
   expect(linkTo(scene, 0).ticket).toMatch(/^-NOAUTH/);
 });
 
-it.each([['OPEN'], ['ACK', '1'], ['END'], ['CLOSE', 'a', '0', 'b'], ['WHAT', '1']])(
-  'refuses %s in the wrong form',
-  (...words) => {
-    const { cluster } = durableShard();
-    expect(shown(cluster.call(0, RECEIPTS, ...words))).toMatch(/^-ERR unknown command/);
-  },
-);
+it.each([
+  ['OPEN'],
+  ['ACK', '1'],
+  ['END'],
+  ['CLOSE', 'a', 'b'],
+  ['CLOSE', 'a', '16384'],
+  ['CLOSE', 'a', '0', 'b'],
+  ['WHAT', '1'],
+])('refuses %s in the wrong form', (...words) => {
+  const { cluster } = durableShard();
+  expect(shown(cluster.call(0, RECEIPTS, ...words))).toMatch(/^-ERR unknown command/);
+});
 
 it('a replica keeps no receipt for a write that has failed there', () => {
   const scene = durableShard();

@@ -214,3 +214,14 @@ it('a blocking command does not wait for ever on a connection whose OPEN is neve
   expect(swallowed.mock.calls.length).toBeGreaterThan(1);
   expect(client.received).toEqual([['jobs', 'one']]);
 });
+
+it('a blocking command waits through a pause of writes that delays its OPEN', () => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const client = scene.connect();
+  cluster.call(0, 'RPUSH', 'jobs', 'one');
+  cluster.call(0, 'CLIENT', 'PAUSE', '17000', 'WRITE');
+  client.send('BLPOP', 'jobs', '0');
+  cluster.advance(20_000);
+  expect(client.received).toEqual([['jobs', 'one']]);
+});

@@ -113,7 +113,8 @@ export class Receipts {
       this.#end(session, state);
     else if (args.count < 3 || args.count > 4 || session.transaction !== null) return false;
     else if (isWord(args, 1, 'OPEN') && args.count === 3) this.#open(session, args);
-    else if (isWord(args, 1, 'CLOSE')) this.#close(session, args);
+    else if (isWord(args, 1, 'CLOSE') && (args.count === 3 || isSlot(args, 3)))
+      this.#close(session, args);
     else return false;
     return true;
   }
@@ -189,7 +190,7 @@ export class Receipts {
   #answersFor(slot: number): boolean {
     const { topology } = this.#parts.ports.cluster!;
     if (this.#era === null && this.#isUndecided) return false;
-    return slot < SLOT_COUNT && topology.ownerOf(slot) === topology.self;
+    return topology.ownerOf(slot) === topology.self;
   }
 
   /** END has no reply: the proxy has every reply, and closes the connection. */
@@ -270,6 +271,11 @@ function mayHaveEffects(flags: number): boolean {
   if ((flags & CommandFlag.write) !== 0) return true;
   const isScriptOrMessage = (flags & (CommandFlag.script | CommandFlag.pubsub)) !== 0;
   return isScriptOrMessage && (flags & CommandFlag.mayReplicate) !== 0;
+}
+
+function isSlot(args: Arguments, i: number): boolean {
+  const value = integerOf(args, i);
+  return typeof value === 'number' && value >= 0 && value < SLOT_COUNT;
 }
 
 /** 0 unless the argument is a safe integer that is not negative. */
