@@ -80,6 +80,8 @@ export class SubscriptionLink implements ConnectionHandler {
   hasAnswered = false;
   /** Whether a command has been sent, beside the greeting. */
   isUsed = false;
+  /** Set when the node says that it cannot speak for a shard. It may be a blank one at the address of a primary. */
+  isUndecided = false;
   /** Null unless the node numbers its messages. */
   position: MessagePosition | null = null;
   /** Which messages of channels and patterns reach the client: published ones, and keyspace events. */
@@ -268,6 +270,7 @@ export class SubscriptionLink implements ConnectionHandler {
       this.#onArrived?.();
       if (missed.length > 0) this.#listener.onNumbered(missed.view());
     } else if (word === 'moved') this.#departure = rest[0] ?? null;
+    else if (word === 'undecided') this.isUndecided = true;
     else if (word === 'gap') this.#listener.onGap();
     else if (this.#requests[0]?.awaited === null) this.#pingAnswered();
   }

@@ -265,10 +265,15 @@ export class Subscriptions implements PrimariesWatcher {
     return firstError(errors);
   }
 
-  *#begin({ link, resumed, begun }: Duty): Task<string | null> {
+  *#begin({ link, resumed, begun, passesMessages }: Duty): Task<string | null> {
     const error = resumed.length > 0 ? yield* this.#interruptions.resume(link, resumed) : null;
     if (error === GAP) this.#subscriber.connection.destroy();
-    return error ?? (yield* begun.run((keys) => link.subscribe(keys)));
+    if (error !== null) return error;
+    link.isUndecided = false;
+    const refusal = yield* begun.run((keys) => link.subscribe(keys));
+    if (!passesMessages || !link.isUndecided) return refusal;
+    link.close();
+    return 'TRYAGAIN the node has no slots';
   }
 
   /** What each connection has to change. Null if the node for a subscription is not known. */

@@ -1,8 +1,9 @@
 // A subscriber of the proxy follows its shard channel to the target of a move without a loss, or is disconnected.
 
 import { keySlot } from '@slotmesh/crc16-slots';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { DurableScene, heard, Publisher } from '../support/durable-messages.ts';
+import { VirtualProxy } from '../support/virtual-proxy.ts';
 
 describe('a move of slots', () => {
   const SLOT = String(keySlot(new TextEncoder().encode('a')));
@@ -120,5 +121,33 @@ describe('a move of slots', () => {
     meanwhile(scene);
     resume();
     expect(subscriber.isClosed).toBe(true);
+  });
+});
+
+describe('a node without slots, which may have the address of a lost leader', () => {
+  it('refuses a resumption', () => {
+    const scene = new DurableScene({ primaries: 2 });
+    const { cluster } = scene;
+    const target = cluster.call(1, 'CLUSTER', 'MYID');
+    cluster.call(0, 'CONFIG', 'SET', 'cluster-allow-replica-migration', 'no');
+    cluster.call(0, 'CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', '0', '8191', 'NODE', target);
+    cluster.advance(10_000);
+    const link = scene.direct(0);
+    link.call('HELLO', '2', 'MESSAGES', 'shard term 1 1');
+    expect(String(link.call('SUBSCRIBE', 'c'))).toMatch(/TRYAGAIN /);
+  });
+
+  it('confirms no new subscription of a proxy that takes it for an owner', () => {
+    const scene = new VirtualProxy();
+    const { cluster } = scene;
+    const subscriber = scene.connect();
+    const { durable } = cluster.nodes[0].server.cluster;
+    const isEmpty = vi.spyOn(durable, 'mayBeOn', 'get').mockReturnValue(true);
+    subscriber.send('SUBSCRIBE', 'c');
+    cluster.advance(3000);
+    expect(subscriber.received).toEqual([]);
+    isEmpty.mockRestore();
+    cluster.advance(3000);
+    expect(subscriber.received).toEqual([['subscribe', 'c', 1]]);
   });
 });

@@ -13,6 +13,7 @@ import type { PubSub, SubscriptionKind } from '../notifications/subscriptions.ts
 import { ANY_DATABASE, type ChangeFeed, Sink } from '../propagation/change-feed.ts';
 import type { DurableReplies } from '../propagation/durable-replies.ts';
 import type { Propagation } from '../propagation/propagation.ts';
+import { isUndecided } from '../undecided-node.ts';
 import { AwaitedCopies } from './awaited-copies.ts';
 import {
   entryOfNote,
@@ -274,8 +275,9 @@ export class NumberedMessages {
     const resumption = this.#subscribers.all.get(session);
     if (resumption === undefined) return null;
     const { availability, ports } = this.#server;
-    // Such a node may yet get durable writes, or give its cluster up.
-    if (ports.cluster?.automation?.awaitsShape) return NOT_LEADING;
+    // A proxy subscribes to keyspace events at a primary without slots too, so such a node takes new subscriptions.
+    if (resumption === null ? ports.cluster?.automation?.awaitsShape : isUndecided(ports))
+      return NOT_LEADING;
     if (this.#isLeading) return null;
     const isInMode = ports.cluster?.durable?.moves.isInMode === true;
     if (resumption === null) {
@@ -292,7 +294,10 @@ export class NumberedMessages {
     const hasNumbers = this.#isLeading && (resumption !== null || this.#isCovered(session));
     const known = hasNumbers ? this.#lead(false) : null;
     subscribers.all.set(session, null);
-    if (known === null) return;
+    if (known === null) {
+      if (isUndecided(this.#server.ports)) subscribers.sendUndecided(session);
+      return;
+    }
     const move = this.#followed.get(session);
     const isComplete =
       resumption === null

@@ -75,6 +75,11 @@ export class ResumingSubscribers implements Audience {
     this.#send(session, 'gap');
   }
 
+  /** The subscriptions that have just begun have no numbers, although the shard that the proxy expects here may have them. */
+  sendUndecided(session: Session): void {
+    this.#send(session, 'undecided');
+  }
+
   /** Names the move with which the next subscriptions end. Null: their slots were lost in another way. */
   sendDeparture(move: string | null): void {
     for (const session of this.all.keys()) {

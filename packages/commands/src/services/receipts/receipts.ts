@@ -20,6 +20,7 @@ import { UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
 import { ANY_DATABASE, type ChangeFeed, Sink } from '../propagation/change-feed.ts';
 import type { DurableReplies } from '../propagation/durable-replies.ts';
 import type { FilePositions } from '../propagation/file-positions.ts';
+import { isUndecided } from '../undecided-node.ts';
 import { ID_BYTES, NoteKind, NoteWriter } from './notes.ts';
 import { ReceiptTable } from './receipt-table.ts';
 import { type RecorderParts, ReplyRecorder } from './reply-recorder.ts';
@@ -65,12 +66,6 @@ export class Receipts {
   /** The name of the shard's record. Null without durable writes. */
   get #era(): string | null {
     return this.#parts.ports.cluster?.durable?.era ?? null;
-  }
-
-  /** Whether a node without durable writes may be about to get them, or may stand at the address of a node that has them. */
-  get #isUndecided(): boolean {
-    const { automation, durable } = this.#parts.ports.cluster ?? {};
-    return automation?.awaitsShape === true || durable?.mayBeOn === true;
   }
 
   /** Whether a note can be written now, and a reply can wait for the members. */
@@ -137,7 +132,7 @@ export class Receipts {
     }
     this.forget(session);
     if (!isOpened) {
-      const isWithout = era === null && !this.#isUndecided;
+      const isWithout = era === null && !isUndecided(ports);
       session.receipts = new ReceiptState('', isWithout ? null : NOT_SERVING, null);
       if (isWithout) session.reply.integer(0);
       else session.reply.error(RECEIPTS_CLOSED);
@@ -189,7 +184,7 @@ export class Receipts {
   /** Another node may have the address of the slot's primary now. Its lack of a link says nothing. */
   #answersFor(slot: number): boolean {
     const { topology } = this.#parts.ports.cluster!;
-    if (this.#era === null && this.#isUndecided) return false;
+    if (this.#era === null && isUndecided(this.#parts.ports)) return false;
     return topology.ownerOf(slot) === topology.self;
   }
 
