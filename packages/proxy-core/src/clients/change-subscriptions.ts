@@ -26,6 +26,8 @@ export function* changeSubscriptions(
   const added: string[] = [];
   const replies = apply(subscriptions, change, protocol, added);
   const error = yield* subscriptions.commit(added);
+  // No message may follow the reply that ends its subscription: in RESP2 the client would take it for the next reply.
+  if (change.rule.verb === 'unsubscribe') subscriptions.release();
   return error === null ? replies : errorReply(error);
 }
 

@@ -141,7 +141,8 @@ describe('a node without slots, which may have the address of a lost leader', ()
     const scene = new VirtualProxy();
     const { cluster } = scene;
     const subscriber = scene.connect();
-    const { durable } = cluster.nodes[0].server.cluster;
+    // The owner of the highest slot has the subscriptions to channels.
+    const { durable } = cluster.nodes[2].server.cluster;
     const isEmpty = vi.spyOn(durable, 'mayBeOn', 'get').mockReturnValue(true);
     subscriber.send('SUBSCRIBE', 'c');
     cluster.advance(3000);
