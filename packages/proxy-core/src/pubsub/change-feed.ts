@@ -31,8 +31,6 @@ export interface ChangeListener {
   readonly isInUse: boolean;
   /** The bytes are valid during the call. */
   keysChanged(keys: Iterable<Uint8Array>): void;
-  /** A database was emptied. */
-  allChanged(): void;
   /** Any key may have changed. */
   changesMissed(): void;
 }
@@ -148,7 +146,8 @@ export class ChangeFeed implements PrimariesWatcher {
     if (reply[0] === GREATER) {
       const [, keys] = eachElement(reply);
       if (keys?.[0] === STAR) this.#listener.keysChanged(stringsIn(keys));
-      else this.#listener.allChanged();
+      // A node reports an emptied database and a moved slot alike.
+      else this.#listener.changesMissed();
     } else if (link.missingReplies > 0 && reply[0] === MINUS) {
       const error = utf8Text(reply.subarray(1, -2));
       if (LASTING.test(error))

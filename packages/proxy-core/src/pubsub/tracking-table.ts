@@ -117,32 +117,20 @@ export class TrackingTable implements ChangeListener {
     this.#broadcast(names);
   }
 
-  allChanged(): void {
-    for (const holder of this.#holders) this.#invalidateAll(holder);
-    for (const key of this.#byName.values()) key.changeCount++;
-  }
-
   /**
    * Names the keys where it can. At a message for all keys, node-redis loses sight of its reads in flight. It then misses the invalidation
    * that follows such a reply, and keeps the stale value for good.
    */
   changesMissed(): void {
     for (const holder of this.#holders) {
-      if (this.#broadcasting.has(holder) || holder.cached.size > NAMED_KEYS_MAX) {
-        this.#invalidateAll(holder);
-        continue;
-      }
-      const names = Array.from(holder.cached, ({ name }) => name);
+      const isNamed = !this.#broadcasting.has(holder) && holder.cached.size <= NAMED_KEYS_MAX;
+      const names = isNamed ? Array.from(holder.cached, ({ name }) => name) : [];
       for (const key of holder.cached) this.forget(holder, key);
+      if (!isNamed) holder.invalidate(null);
       for (let i = 0; i < names.length; i += MESSAGE_KEYS_MAX)
         holder.invalidate(names.slice(i, i + MESSAGE_KEYS_MAX));
     }
     for (const key of this.#byName.values()) key.changeCount++;
-  }
-
-  #invalidateAll(holder: CacheHolder): void {
-    for (const key of holder.cached) this.forget(holder, key);
-    holder.invalidate(null);
   }
 
   #changed(key: TrackedKey): void {

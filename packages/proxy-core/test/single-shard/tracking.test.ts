@@ -27,7 +27,7 @@ function heard({ cluster }: VirtualProxy, client: VirtualClient, forMs = 20): Re
 
 // `>` marks a command of another client.
 it.each([
-  'ON, GET a, >SET a 1, >SET a 2, MGET a b, >SET b 1, >SET c 1, SET a 3, GET a, >FLUSHALL',
+  'ON, GET a, >SET a 1, >SET a 2, MGET a b, >SET b 1, >SET c 1, SET a 3, GET a, >DEL a',
   'ON, MULTI, GET a, EXEC, >SET a 1 PX 50, GET a, PING, PING, >GET a, GET b, BLPOP c 0, >SET b 1',
   'ON, WATCH a, MULTI, GET b, EXEC, >SET b 1, GET a, CLIENT TRACKING OFF, >SET a 1, CLIENT GETREDIR',
   'ON OPTIN, GET a, CLIENT CACHING YES, CLIENT TRACKINGINFO, MULTI, GET b, EXEC, GET c, >MSET a 1 b 1 c 1',
@@ -81,6 +81,18 @@ it.each(['kill', 'pause'] as const)(
     expect(heard(scene, client, 3000).map(keysOf)).toEqual([['a']]);
   },
 );
+
+// A message for all keys can leave a stale value in node-redis.
+it.each<[string, (scene: VirtualProxy) => void]>([
+  ['FLUSHALL of another client', (scene) => scene.connect().call('FLUSHALL')],
+  ['a move of its slot', (scene) => moveSlotOf(scene, 'a', 0)],
+])('invalidates a key by name after %s', (_what, change) => {
+  const scene = new VirtualProxy();
+  const client = tracking(scene);
+  client.call('GET', 'a');
+  change(scene);
+  expect(heard(scene, client, 500).map(keysOf)).toEqual([['a']]);
+});
 
 it.each(['', 'BCAST'])(
   'leaves no stale value while reads and writes race, and slots move: %s',
