@@ -21,6 +21,7 @@ import {
   MessageType,
   MODULE_ID_BYTES,
   MODULE_PREFIX_BYTES,
+  NUMBERED_COUNT,
   PREFIX_BYTES,
   PUBLISH_PREFIX_BYTES,
 } from './layout.ts';
@@ -232,12 +233,14 @@ function readPublish(frame: Frame, type: number, header: BusHeader | null): Publ
   // As plain numbers: two 32-bit lengths may add up to more than 32 bits.
   const channelEnd = channelStart + view.getUint32(body);
   if (channelEnd + view.getUint32(body + 4) !== end) throw wrongLength(type, end - body);
-  return {
+  const message: PublishMessage = {
     kind: type === MessageType.publish ? 'publish' : 'publishShard',
     header,
     channel: take(frame, channelStart, channelEnd),
     message: take(frame, channelEnd, end),
   };
+  const isNumbered = view.getUint16(start + Header.count) === NUMBERED_COUNT;
+  return isNumbered ? { ...message, isNumbered } : message;
 }
 
 function readModule(frame: Frame, header: BusHeader | null, body: number): ModuleMessage {

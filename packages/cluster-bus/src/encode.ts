@@ -21,6 +21,7 @@ import {
   MessageType,
   MODULE_ID_BYTES,
   MODULE_PREFIX_BYTES,
+  NUMBERED_COUNT,
   PUBLISH_PREFIX_BYTES,
   SIGNATURE,
   TYPE_MAX,
@@ -182,7 +183,7 @@ function writeGossipEntry(view: DataView, offset: number, entry: GossipEntry): v
 }
 
 function encodePublish(
-  { kind, header, channel, message }: PublishMessage,
+  { kind, header, channel, message, isNumbered }: PublishMessage,
   begin: Begin,
 ): Uint8Array {
   checkBytes(channel, 'a channel');
@@ -190,6 +191,7 @@ function encodePublish(
   const bodyBytes = PUBLISH_PREFIX_BYTES + channel.length + message.length;
   const { bytes, view } = begin(MessageType[kind], header, bodyBytes, 0);
   const body = bytes.length - bodyBytes;
+  if (isNumbered) view.setUint16(Header.count, NUMBERED_COUNT);
   view.setUint32(body, channel.length);
   view.setUint32(body + 4, message.length);
   bytes.set(channel, body + PUBLISH_PREFIX_BYTES);

@@ -15,6 +15,8 @@ export const BITMAP_BYTES = 2048;
 
 /** The bit of the type field that says that the light header is used. */
 export const LIGHT_BIT = 0x8000;
+/** Marks a numbered message in the count of a PUBLISH, with either header. Other servers send 0 there, and do not read it. */
+export const NUMBERED_COUNT = 0x736e;
 export const LIGHT_HEADER_BYTES = 16;
 export const HEADER_BYTES = 2256;
 

@@ -141,6 +141,8 @@ export interface PublishMessage {
   readonly header: BusHeader | null;
   readonly channel: Uint8Array;
   readonly message: Uint8Array;
+  /** The sender has put the message into its replication stream too. Only slotmesh reads this mark. @internal */
+  readonly isNumbered?: boolean;
 }
 /** The messages that are a header and nothing else. */
 export interface BareMessage {

@@ -183,7 +183,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
         this.#onLinkDown(input.link, input.isRefused === true);
         break;
       case 'publish':
-        publish(context, input.sharded, input.channel, input.message);
+        publish(context, input);
         break;
       case 'saving':
         context.savedClaim.saving();

@@ -142,8 +142,8 @@ export function openCluster(
       },
       electionPolicy,
       instruments,
-      deliver: ({ sharded, channel, message }) =>
-        server.processor.deliver(sharded, channel, message),
+      deliver: ({ sharded, channel, message, isNumbered }) =>
+        server.processor.deliver(sharded, channel, message, isNumbered),
       slotsLost: ({ slots, deleteKeys }) => roles.slotsLost(slots, deleteKeys),
       role: (effect) => roles.carryOut(effect),
       displaced: (isCopy) => roles.displaced(isCopy),

@@ -146,8 +146,8 @@ export class Processor {
   }
 
   /** A message that was published on another node, for the subscribers here. */
-  deliver(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
-    this.#server.publish(sharded, channel, message);
+  deliver(sharded: boolean, channel: Uint8Array, message: Uint8Array, isNumbered = false): void {
+    this.#server.publish(sharded, channel, message, isNumbered);
   }
 
   /** This node no longer serves these slots: sharded subscriptions in them end. */

@@ -97,8 +97,8 @@ export interface ClusterPort {
   route(request: RouteRequest): Route;
   /** Executes an operator's command. Durable changes are saved before the reply is sent. */
   execute(command: OperatorCommand): OperatorOutcome;
-  /** Publishes over the bus to all nodes, or to this shard. The bytes are copies and never change. */
-  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void;
+  /** Publishes over the bus to all nodes, or to this shard. The bytes are copies and never change. `isNumbered` has to reach `deliver` there. */
+  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array, isNumbered?: true): void;
   /** Null or missing: each node has its own users and libraries. */
   readonly definitions?: DefinitionsPort | null;
   /** Null or missing: CLUSTER DURABLE is refused. */

@@ -129,9 +129,9 @@ export abstract class Services {
   // ---- published messages ----------------------------------------------------------------------------------------
 
   /** Delivers a message of another node to the subscribers here; returns how many deliveries there were. */
-  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): number {
+  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array, isNumbered = false): number {
     return this.#deliver(
-      this.messages.receive(sharded, channel, message),
+      this.messages.receive(sharded, channel, message, isNumbered),
       sharded,
       channel,
       message,
@@ -160,7 +160,8 @@ export abstract class Services {
     }
     const numbered = this.messages.publish(sharded, channel, message);
     const receivers = this.#deliver(numbered, sharded, channel, message);
-    this.ports.cluster?.publish(sharded, channel, message);
+    if (numbered === null) this.ports.cluster?.publish(sharded, channel, message);
+    else this.ports.cluster?.publish(sharded, channel, message, true);
     return receivers;
   }
 

@@ -4,17 +4,16 @@
 import type { PublishMessage } from '@slotmesh/cluster-bus';
 import { NO_LINK, NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { GossipContext } from '../state/context.ts';
+import type { GossipInput } from '../state/contract.ts';
 import { buildHeader } from './header.ts';
 
 /** Sends a message that a client published here to the nodes that may have subscribers. */
 export function publish(
   context: GossipContext,
-  sharded: boolean,
-  channel: Uint8Array,
-  message: Uint8Array,
+  { sharded, channel, message, isNumbered }: Extract<GossipInput, { kind: 'publish' }>,
 ): void {
   const kind = sharded ? 'publishShard' : 'publish';
-  const light: PublishMessage = { kind, header: null, channel, message };
+  const light = marked<PublishMessage>({ kind, header: null, channel, message }, isNumbered);
   let full: PublishMessage | undefined;
   const { topology } = context;
   const primary = shardPrimary(context);
@@ -24,7 +23,7 @@ export function publish(
     if (sharded && node !== primary && topology.primaryOf(node) !== primary) continue;
     if (takesLight(context, node)) context.send(topology.outboundLink(node), light);
     else {
-      full ??= { kind, header: buildHeader(context), channel, message };
+      full ??= { ...light, header: buildHeader(context) };
       context.send(topology.outboundLink(node), full);
     }
   }
@@ -46,5 +45,10 @@ function shardPrimary(context: GossipContext): NodeIndex {
 export function deliver(context: GossipContext, message: PublishMessage): void {
   const { kind, channel } = message;
   const sharded = kind === 'publishShard';
-  context.push({ kind: 'deliver', sharded, channel, message: message.message });
+  const effect = { kind: 'deliver', sharded, channel, message: message.message } as const;
+  context.push(marked(effect, message.isNumbered));
+}
+
+function marked<Message>(message: Message, isNumbered: boolean | undefined): Message {
+  return isNumbered ? { ...message, isNumbered } : message;
 }

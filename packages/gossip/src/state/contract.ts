@@ -32,6 +32,8 @@ export type GossipInput =
       readonly sharded: boolean;
       readonly channel: Uint8Array;
       readonly message: Uint8Array;
+      /** The publishing node has put it into its replication stream too. @internal */
+      readonly isNumbered?: boolean;
     }
   /**
    * Only with `savesInBackground`: a save of nodes.conf with the current table begins, and is
@@ -64,6 +66,8 @@ export type GossipEffect =
       readonly sharded: boolean;
       readonly channel: Uint8Array;
       readonly message: Uint8Array;
+      /** The publishing node has put it into its replication stream too. @internal */
+      readonly isNumbered?: boolean;
     }
   /**
    * This node no longer serves these slots. Subscribers of their shard channels are notified; with

@@ -534,3 +534,24 @@ describe('without numbers', () => {
     expect(heard(subscriber)).toEqual(['a', 'b']);
   });
 });
+
+it('gives no second number to a copy from the bus that reaches the successor after later ones', () => {
+  const scene = new DurableScene();
+  const { cluster } = scene;
+  const [leader, successor] = scene.shard;
+  const subscriber = scene.subscriber('SUBSCRIBE b');
+  const direct = scene.direct(successor);
+  direct.call('SUBSCRIBE', 'b');
+  const { processor } = cluster.nodes[successor].server;
+  const deliver = vi.spyOn(processor, 'deliver').mockReturnValueOnce();
+  for (const text of ['one', 'two']) cluster.call(leader, 'PUBLISH', 'b', text);
+  cluster.advance(100);
+  cluster.call(successor, 'CLUSTER', 'FAILOVER');
+  cluster.advance(5000);
+  expect(scene.leader()).toBe(successor);
+  processor.deliver(...deliver.mock.calls[0]);
+  cluster.call(successor, 'PUBLISH', 'b', 'three');
+  cluster.advance(1000);
+  expect(heard(subscriber)).toEqual(['one', 'two', 'three']);
+  expect(heard(direct)).toEqual(['two', 'one', 'three']);
+});

@@ -472,8 +472,9 @@ export class ClusterNode implements ClusterPort, Stage {
     return outcome;
   }
 
-  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
-    const send = (): void => this.#input({ kind: 'publish', sharded, channel, message });
+  publish(sharded: boolean, channel: Uint8Array, message: Uint8Array, isNumbered?: true): void {
+    const input = { kind: 'publish', sharded, channel, message } as const;
+    const send = (): void => this.#input(isNumbered ? { ...input, isNumbered } : input);
     const sizeBytes = channel.length + message.length;
     if (this.bus.isCongested) this.#parts.barrier.publishers.isPulled = true;
     if (!this.features.all.some((feature) => feature.holdPublished?.(sizeBytes, send))) send();

@@ -8,7 +8,7 @@ const CHUNK_BYTES = 64 * 1024;
 export const BUCKET_COUNT = 4096;
 
 /** Bits of {@link Entry.flags}. `omitted`: the message was too large, so the entry has no channel and no text. */
-export const EntryFlag = { sharded: 1, omitted: 2, fromBus: 4 } as const;
+export const EntryFlag = { sharded: 1, omitted: 2 } as const;
 
 /** An entry begins with its offset (8 bytes), flags (1), bucket (2), and the lengths of channel and text (4 each). */
 export const ENTRY_HEAD_BYTES = 19;

@@ -14,7 +14,6 @@ import { ANY_DATABASE, type ChangeFeed, Sink } from '../propagation/change-feed.
 import type { DurableReplies } from '../propagation/durable-replies.ts';
 import type { Propagation } from '../propagation/propagation.ts';
 import { isUndecided } from '../undecided-node.ts';
-import { AwaitedCopies } from './awaited-copies.ts';
 import {
   entryOfNote,
   MessageNote,
@@ -56,7 +55,6 @@ interface MessageParts {
 /** What a member knows of the messages of its shard. */
 interface Known {
   readonly run: MessageRun;
-  readonly copies: AwaitedCopies;
   /** The latest last. */
   terms: readonly Term[];
 }
@@ -95,21 +93,26 @@ export class NumberedMessages {
   /** A client's message. Returns the number of its receivers here; null if it gets no number, and the caller has to deliver it. */
   publish(sharded: boolean, channel: Uint8Array, text: Uint8Array): number | null {
     if (!this.#isLeading) return null;
-    if (sharded || this.#coversChannels) return this.#number(sharded, 0, channel, text);
+    if (sharded || this.#coversChannels) return this.#number(sharded, false, channel, text);
     this.#feed(UNNUMBERED_NOTE, false);
     return null;
   }
 
-  /** The same for a message from the cluster bus. */
-  receive(sharded: boolean, channel: Uint8Array, text: Uint8Array): number | null {
-    if (!sharded && !this.#coversChannels) return null;
-    if (this.#known?.copies.take(channel, text)) {
+  /** The same for a message from the cluster bus. Proxies get one that a leader has numbered from the run, however late this copy is. */
+  receive(
+    sharded: boolean,
+    channel: Uint8Array,
+    text: Uint8Array,
+    isNumbered: boolean,
+  ): number | null {
+    if (isNumbered) {
       const admits = (session: Session): boolean => !this.#subscribers.all.has(session);
       return this.#server.pubsub.publish(sharded, channel, text, { admits });
     }
+    if (!sharded && !this.#coversChannels) return null;
     // The unit of a paused script may still be withdrawn.
     if (!this.#isLeading || this.#server.availability.isBusy) return null;
-    return this.#number(sharded, EntryFlag.fromBus, channel, text);
+    return this.#number(sharded, true, channel, text);
   }
 
   /** The reply to a client's message waits until the members have it. */
@@ -117,13 +120,12 @@ export class NumberedMessages {
     if (this.#isLeading && (sharded || this.#coversChannels)) this.#awaitMembers(session);
   }
 
-  #number(sharded: boolean, flags: number, channel: Uint8Array, text: Uint8Array): number {
-    const isAlone = (flags & EntryFlag.fromBus) !== 0;
+  #number(sharded: boolean, isAlone: boolean, channel: Uint8Array, text: Uint8Array): number {
     const { run } = this.#lead(isAlone);
     const { pubsub, replication } = this.#server;
     const number = run.last + 1;
     const offset = replication!.offset;
-    const head = { number, offset, flags: flags | (sharded ? EntryFlag.sharded : 0) };
+    const head = { number, offset, flags: sharded ? EntryFlag.sharded : 0 };
     run.add(this.#note.write(head, channel, text));
     this.#feed(this.#note, isAlone);
     const receivers = pubsub.publish(sharded, channel, text, this.#subscribers);
@@ -342,11 +344,7 @@ export class NumberedMessages {
     const entry = entryOfNote(args);
     if (entry === null) this.#readNumbering(args);
     else if (known === null || entry.number !== known.run.last + 1) this.clear();
-    else {
-      known.run.add(entry);
-      const hasCopy = (entry.flags & (EntryFlag.fromBus | EntryFlag.omitted)) === 0;
-      if (hasCopy) known.copies.expect(entry.channel, entry.text);
-    }
+    else known.run.add(entry);
   }
 
   #readNumbering(args: Arguments): void {
@@ -374,5 +372,5 @@ export class NumberedMessages {
 }
 
 function newKnown(last: number, offset: number): Known {
-  return { run: new MessageRun(last, offset), copies: new AwaitedCopies(), terms: [] };
+  return { run: new MessageRun(last, offset), terms: [] };
 }
