@@ -35,7 +35,7 @@ const NOTES_ADDED_SLOTS = before(
 );
 const DELIVERS_TWICE = before(
   'gossip/src/messages/publish.ts',
-  "context.push({ kind: 'deliver',",
+  'context.push(marked(effect,',
   'for (const _ of [1, 2])',
 );
 const READDED: Options = {

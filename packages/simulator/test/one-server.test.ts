@@ -1,8 +1,9 @@
-// The judge of S9, with replies that are made up. mutants/receipts.ts tests it in whole runs.
+// The judges of S8 and S9, with events and replies that are made up. mutants/receipts.ts tests them in whole runs.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { expect, test } from 'vitest';
 import { Exchange } from '../src/recommended-runs/one-server/exchange.ts';
+import { Outages } from '../src/recommended-runs/one-server/outages.ts';
 import { append, blockingPop, get, push } from '../src/recommended-runs/one-server/steps.ts';
 
 const LOST = new ReplyError('ERR connection to the node lost, the command may have been executed');
@@ -36,3 +37,21 @@ test.each<[string, Reply, string, boolean]>([
   popped([reply]);
   expect(exchange.verdict(state, false) === null).toBe(isRight);
 });
+
+test.each([
+  [0, 1],
+  [5, 0],
+])(
+  'a new leader with %i keys at its proposal and a write after it: %i empty starts',
+  (size, count) => {
+    const outages = new Outages({ slots: [0], world: { nowMs: 0, options: { cache: true } } });
+    const database = { size };
+    const machine = { record: { term: 2, slots: new Set([0]) } };
+    const server = { keyspace: { databases: [database] }, cluster: { durable: { machine } } };
+    const leader = { server };
+    outages.noted('proposes', '', leader);
+    database.size++;
+    outages.noted('chosen', '', leader);
+    expect(outages.emptyStartsOf(0)).toBe(count);
+  },
+);

@@ -45,6 +45,8 @@ export class Outages implements Observer {
   readonly #scene: Scene;
   /** By the slot that clients use. */
   readonly #shards = new Map<number, Shard>();
+  /** Whether each node had keys at its last proposal. */
+  readonly #hadKeys = new Map<SimNode, boolean>();
   #hasServed = false;
   #wasFounded = false;
   /** Until this time, the proxy may wait for a cluster whose founding was given up. */
@@ -77,12 +79,17 @@ export class Outages implements Observer {
     }
   }
 
-  /** A cache has started empty if the leader of a new term has no key. */
+  /** A cache has started empty if the leader of a new term had no key at its proposal. Writes run before the term is chosen. */
   noted(what: string, _detail: string, leader: SimNode | null): void {
     const { world } = this.#scene;
-    if (what !== 'chosen' || leader === null) return;
+    if (leader === null || (what !== 'proposes' && what !== 'chosen')) return;
+    const hasKeys = (leader as SimulatedNode).server.keyspace.databases[0].size > 0;
+    if (what === 'proposes') {
+      this.#hadKeys.set(leader, hasKeys);
+      return;
+    }
     const { record } = machineOf(leader);
-    const isEmpty = (leader as SimulatedNode).server.keyspace.databases[0].size === 0;
+    const isEmpty = !hasKeys || this.#hadKeys.get(leader) === false;
     for (const [slot, shard] of this.#shards) {
       if (!record?.slots.has(slot) || record.term === shard.term) continue;
       shard.term = record.term;
