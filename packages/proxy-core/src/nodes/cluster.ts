@@ -180,6 +180,7 @@ export class Cluster implements LinkHost {
       onUpdated: () => this.#updated(),
       onAnswered: (node, members) => {
         this.nodeAnswered(node);
+        this.#excuseSilence(node);
         departures.compare(members);
       },
       onFailed: (node, reason) => this.#problems.report(node, reason),
@@ -299,6 +300,17 @@ export class Cluster implements LinkHost {
   nodeAnswered(node: NodeAddress): void {
     this.#problems.clear(node);
     this.#lostPrimaries.answered(node);
+  }
+
+  /** A node that answers a refresh runs no slow command. Its silent links hold replies for its replicas, or are cut. */
+  #excuseSilence({ host, port }: NodeAddress): void {
+    const nowMs = this.time.monotonicMs();
+    for (const { links } of this.accesses.all) {
+      for (const link of links) {
+        const isOfNode = link.node.host === host && link.node.port === port;
+        if (isOfNode && link.hasStalled(nowMs)) link.excusedMs = link.activeMs;
+      }
+    }
   }
 
   /** Why a node cannot be used; with null, why no node is known at all. Null if there is no known reason. */

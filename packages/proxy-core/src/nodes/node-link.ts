@@ -101,6 +101,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   isOpen = true;
   /** When the node has shown a sign of life, or was sent a request while no other one was waiting. */
   activeMs: number;
+  /** The {@link activeMs} of a silence in which the node has answered elsewhere. No request of this link has stopped it then. */
+  excusedMs = -1;
   /** The link has ended with a write in flight, whose outcome its receipts will show. */
   awaitsReceipts = false;
   readonly scripts: LinkScripts;
@@ -551,7 +553,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const requests = this.#requests;
     const { router, time } = this.#host;
     const isToBlame = this.#isSide && requests.requestCount() === 1;
-    const hasStalled = this.hasStalled(time.monotonicMs());
+    const hasStalled = this.hasStalled(time.monotonicMs()) && this.excusedMs !== this.activeMs;
     const wasDropped = this.#wasDropped;
     const lost = this.#takeRequests();
     const { ticket } = this.#receipts;

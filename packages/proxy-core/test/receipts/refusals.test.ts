@@ -5,6 +5,7 @@ import { Receipts } from '../../../commands/src/services/receipts/receipts.ts';
 import { durableShard, heal, holdReplies, repliesTo, sendLines } from '../support/durable-shard.ts';
 import { shown } from '../support/operator.ts';
 import { last } from '../support/single-shard.ts';
+import { VirtualProxy } from '../support/virtual-proxy.ts';
 
 const INCREMENT = "return(redis.call('INCR',KEYS[1]))";
 
@@ -224,4 +225,19 @@ it('a blocking command waits through a pause of writes that delays its OPEN', ()
   client.send('BLPOP', 'jobs', '0');
   cluster.advance(20_000);
   expect(client.received).toEqual([['jobs', 'one']]);
+});
+
+it('does not blame a read for the silence of a node that has answered on other connections', () => {
+  const scene = new VirtualProxy({}, { primaries: 1, replicas: 1 });
+  const { cluster } = scene;
+  const [writer, reader] = [scene.connect(), scene.connect()];
+  writer.call('SET', 'a', 'text');
+  cluster.call(0, 'CLIENT', 'PAUSE', '4000', 'WRITE');
+  writer.send('SET', 'a', 'text');
+  cluster.advance(10);
+  reader.send('LCS', 'a', 'a');
+  cluster.advance(3000);
+  expect(reader.received).toEqual([]);
+  cluster.call(0, 'CLIENT', 'KILL', 'TYPE', 'normal');
+  expect(reader.next()).toBe('text');
 });
