@@ -13,4 +13,12 @@ export interface OpenFinding {
   readonly known: string;
 }
 
-export const OPEN_FINDINGS: readonly OpenFinding[] = [];
+export const OPEN_FINDINGS: readonly OpenFinding[] = [
+  {
+    seed: 858_000_373,
+    settings: { recommended: true },
+    invariant: 'F6',
+    known:
+      'A member of a cache without host names loses its volume and returns at a new address. Full disks keep it in the record, and then the other members restart. They cannot tell it from a member that is cut off with its data, so the cache waits for `recover`.',
+  },
+];
