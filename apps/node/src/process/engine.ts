@@ -28,13 +28,14 @@ const COLLECTOR_FLAGS = [
  * A mix of commands is slow if its machine code exceeds the CPU's caches, so loop peeling is off. Inlining and the time of optimization keep
  * V8's defaults: more or earlier compiling gains little, and doubles the compiler's work whenever a new branch discards optimized code.
  */
-const COMPILER_FLAGS = ['--max-inlined-bytecode-size=460', '--no-turbo-loop-peeling'];
+const COMPILER_FLAGS = ['--max-inlined-bytecode-size-cumulative=920', '--no-turbo-loop-peeling'];
 
 /**
  * A node without data and clients only gossips, which gains little from inlining. But while a cluster forms, the compiler would take
- * as much CPU time as the node itself.
+ * as much CPU time as the node itself. `--max-inlined-bytecode-size` must not be used for this: V8 aborts the process if that limit
+ * falls while a function is being compiled.
  */
-const EMPTY_NODE_FLAGS = ['--max-inlined-bytecode-size=30'];
+const EMPTY_NODE_FLAGS = ['--max-inlined-bytecode-size-cumulative=30'];
 
 /** A node without data that has run fewer commands is idle. */
 const BUSY_COMMANDS = 1000;

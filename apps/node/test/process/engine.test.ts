@@ -35,3 +35,26 @@ it('gives back pages of the heap on which few objects are left', () => {
   const output = execFileSync(process.execPath, args, { encoding: 'utf8' });
   expect(Number.parseFloat(output)).toBeLessThan(0.5);
 });
+
+it('changes only such flags of the compiler as may change while its threads work', () => {
+  const program = `
+    import { syncBuiltinESMExports } from 'node:module';
+    import v8 from 'node:v8';
+    const { loadTuned, noteWork } = await import('${ENGINE}');
+    await loadTuned(async () => {});
+    const [set, flags] = [v8.setFlagsFromString, []];
+    v8.setFlagsFromString = (flag) => flags.push(flag);
+    syncBuiltinESMExports();
+    noteWork(0, () => true);
+    for (let round = 0; round < 150; round++) {
+      const callee = \`(x) => { let y = x * \${round}; for (let i = 0; i < 2; i++) y += i ^ x; return y % 7; }\`;
+      const hot = new Function(\`const g = \${callee}; return (x) => g(x) + g(x + 1) + g(x + 2) + g(x + 3)\`)();
+      for (let i = 0; i < 20_000; i++) {
+        hot(i & 255);
+        if (i % 100 === 0) set(flags[(i / 100) % flags.length]);
+      }
+    }
+    console.log(flags.length > 1);`;
+  const args = ['--input-type=module', '-e', program];
+  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('true\n');
+});
