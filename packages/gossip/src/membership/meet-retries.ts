@@ -25,8 +25,8 @@ interface RepeatedMeet {
 }
 
 /**
- * Takes the PING or MEET of a known node. If a new member has gossiped about that node, then that member knows this node, or hears of it
- * from there. It must get no further MEET, because Redis accepts one even after FORGET.
+ * Handles a PING or MEET from `node`. If the gossip of a new member has added `node`, that member has this node in its table, or will
+ * learn it by gossip from `node`. So the member gets no further MEET, which Redis would accept even after FORGET.
  */
 export function notePingOfIntroduced(context: GossipContext, node: NodeIndex): void {
   const introducer = context.introducers.get(node);

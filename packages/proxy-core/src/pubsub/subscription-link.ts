@@ -80,7 +80,7 @@ export class SubscriptionLink implements ConnectionHandler {
   hasAnswered = false;
   /** Whether a command has been sent, beside the greeting. */
   isUsed = false;
-  /** Set when the node says that it cannot speak for a shard. It may be a blank one at the address of a primary. */
+  /** Set when the node says that it has no slots. It may be a blank node at the address of a primary. */
   isUndecided = false;
   /** Null unless the node numbers its messages. */
   position: MessagePosition | null = null;
