@@ -54,6 +54,10 @@ export type DurabilityInput =
       readonly member: Member;
       readonly term: number;
       readonly offset: number;
+      /** It has applied the stream up to here, and may not have synced that yet. Default: `offset`. @internal */
+      readonly appliedOffset?: number;
+      /** It has called `promise` after this time of the leader's clock. @internal */
+      readonly askedMs?: number | undefined;
     }
   /** The caller is writing `registers` as they are now. */
   | { readonly kind: 'saving' }

@@ -21,7 +21,7 @@ import { Keeper } from './keeper.ts';
 import { chooseKeepers } from './keeper-choice.ts';
 import { Lag } from './lag.ts';
 import { Leader } from './leader.ts';
-import { OPINION_MS, PROBE_MS, RETRY_MS } from './limits.ts';
+import { OPINION_MS, PROBE_MS, PROMISE_MS, RETRY_MS } from './limits.ts';
 import { reportLoss } from './lost-copies.ts';
 import type { Moves } from './moves.ts';
 import { entryOf, hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
@@ -64,6 +64,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   holdsReplies = false;
   /** Its replies cannot become safe for now, so it has to refuse commands on data. */
   isDown = false;
+  /** Another leader may have a read lease until then, so this node begins no term. It needs a settle at that time. @internal */
+  promisedUntilMs: Millis = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   readonly #keeper: Keeper;
   readonly #election: Election;
@@ -117,7 +119,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     switch (input.kind) {
       case 'ack':
         if (input.term !== this.#leader?.term) break;
-        this.#leader.followers.onAck(input.member, input.offset);
+        this.#leader.followers.onAck(input);
         break;
       case 'message':
         this.#receive(input.from, input.message);
@@ -148,7 +150,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     if (message.kind === 'tell') {
       const { chosen, soughtId, lostId } = message;
       if (soughtId) reportLoss(this.#context, from, chosen, soughtId);
-      if (lostId) this.#campaign?.lost?.note({ node: from, dataId: lostId });
+      // The lost copy may have granted a lease just before its end.
+      if (lostId && this.#campaign?.lost?.note({ node: from, dataId: lostId }))
+        this.promise(this.#context.nowMs);
     }
     if (message.kind !== 'answer' || message.chosen.shard !== this.record?.shard) return;
     this.#election.onAnswer(message);
@@ -292,7 +296,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const isFree = mayLead(context, record) && (hasWaited || !context.facts.lacksLease?.());
     const wantsToLead = !this.#hasForeignSlots && (this.#isJustElected || isFree);
     const first = this.#campaign.advance(record, wantsToLead);
-    if (first === null) return;
+    if (first === null || context.nowMs < this.promisedUntilMs) return;
     if (this.#startsEmpty) context.push({ kind: 'abandon', dropsData: true });
     this.#staleShard = null;
     this.#leader = new Leader(context, first);
@@ -399,6 +403,11 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#leader?.readmit(member);
   }
 
+  /** To be called before this node grants a read lease, and at a restart, because it may have granted one before. @internal */
+  promise(nowMs: Millis): void {
+    this.promisedUntilMs = nowMs + PROMISE_MS;
+  }
+
   /** A replica knows this term of the shard. A leader with a lower one has to win a new term before that replica follows it. */
   noteTerm(term: number): void {
     if (this.#leader !== null && term > this.#leader.term) this.#leader.isDeposed = true;
@@ -443,6 +452,16 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   get safeOffset(): number {
     const leader = this.#leader;
     return leader === null || !this.#context.facts.mayAcknowledge() ? -1 : leader.safeOffset;
+  }
+
+  /** A read that ran before this offset is not stale. The writes that it shows still need {@link safeOffset}. @internal */
+  get freshOffset(): number {
+    return this.safeOffset < 0 ? -1 : this.#leader!.followers.appliedOffset;
+  }
+
+  /** The same holds for a read that has run before this time, on the clock of `askedMs`. @internal */
+  get leaseEndMs(): number {
+    return this.safeOffset < 0 ? Number.NEGATIVE_INFINITY : this.#leader!.leaseEndMs;
   }
 
   get proposal(): ShardRecord | null {

@@ -6,14 +6,20 @@
 // A member that has restarted joins again under its new data id, and takes the place of the former one.
 
 import type { Context } from './context.ts';
+import type { DurabilityInput } from './contract.ts';
 import { Lag } from './lag.ts';
 import { isSameMember, type Member } from './record.ts';
+
+const NEVER = Number.NEGATIVE_INFINITY;
 
 interface Follower {
   readonly member: Member;
   readonly lag: Lag;
   /** -1 before its first acknowledgement. */
   offset: number;
+  appliedOffset: number;
+  /** When the leader has asked for the last lease that it has granted. */
+  askedMs: number;
   /** The end of the stream when the leader began to wait for it; null unless it is joining. */
   joinOffset: number | null;
 }
@@ -40,6 +46,20 @@ export class Followers {
     return offset;
   }
 
+  /** No awaited replica had taken over when it applied the stream up to here. */
+  get appliedOffset(): number {
+    let applied = Number.POSITIVE_INFINITY;
+    for (const follower of this.#awaited) applied = Math.min(applied, follower.appliedOffset);
+    return applied;
+  }
+
+  /** Every awaited replica has made its promise after this time. */
+  get askedMs(): number {
+    let askedMs = Number.POSITIVE_INFINITY;
+    for (const follower of this.#awaited) askedMs = Math.min(askedMs, follower.askedMs);
+    return askedMs;
+  }
+
   /** The replicas that may be proposed as members. */
   get joined(): Member[] {
     return this.#all
@@ -57,10 +77,13 @@ export class Followers {
     return this.#all.length > this.#members.length;
   }
 
-  onAck(member: Member, offset: number): void {
+  onAck(ack: Extract<DurabilityInput, { kind: 'ack' }>): void {
+    const { member, offset, appliedOffset = offset, askedMs = NEVER } = ack;
     const follower = this.#find(member);
     if (follower.offset < 0) this.#onFirstAck(follower);
     follower.offset = Math.max(follower.offset, offset);
+    follower.appliedOffset = Math.max(follower.appliedOffset, appliedOffset);
+    follower.askedMs = Math.max(follower.askedMs, askedMs);
   }
 
   /** One copy of a node joins at a time. If replies wait for a former one, it need not show first that it keeps up. */
@@ -120,7 +143,14 @@ export class Followers {
   #find(member: Member): Follower {
     for (const follower of this.#all) if (isSameMember(follower.member, member)) return follower;
     const lag = new Lag(this.#context.facts.markOffset());
-    const follower = { member, lag, offset: -1, joinOffset: null };
+    const follower = {
+      member,
+      lag,
+      offset: -1,
+      appliedOffset: -1,
+      askedMs: NEVER,
+      joinOffset: null,
+    };
     this.#all.push(follower);
     return follower;
   }

@@ -8,7 +8,7 @@ import { type Context, mayLead } from './context.ts';
 import type { Register, Stall } from './contract.ts';
 import { Followers } from './followers.ts';
 import { chooseKeepers } from './keeper-choice.ts';
-import { FIRST_WAIT_FACTOR, PROBE_MS, RETRY_MS } from './limits.ts';
+import { FIRST_WAIT_FACTOR, PROBE_MS, READ_LEASE_MS, RETRY_MS } from './limits.ts';
 import { Moves } from './moves.ts';
 import {
   entryOf,
@@ -62,6 +62,12 @@ export class Leader {
     return this.record === null || this.#hasFormerId || this.#lacksReplicas(this.record)
       ? -1
       : this.followers.safeOffset;
+  }
+
+  /** No successor serves before this time. Another shard may get the slots of a move at any time, so there is no lease during one. */
+  get leaseEndMs(): number {
+    const mayHaveLease = this.record?.phase === 'on' && this.moves.isIdle;
+    return mayHaveLease ? this.followers.askedMs + READ_LEASE_MS : Number.NEGATIVE_INFINITY;
   }
 
   get stall(): Stall | null {

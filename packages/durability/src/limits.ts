@@ -12,3 +12,7 @@ export const RANK_MS = 1000;
 export const TOLD_RECORDS_MAX = 8;
 /** A new leader needs three saves of its keepers. If they take longer than this many `downAfterMs`, the keepers do not work. */
 export const FIRST_WAIT_FACTOR = 4;
+/** A leader answers reads alone for this long after it has asked its members. */
+export const READ_LEASE_MS = 90;
+/** A member that has granted that does not lead for this long. The difference covers clocks whose rates differ by 4 %. */
+export const PROMISE_MS = 100;

@@ -16,8 +16,11 @@ export class LostCopies {
     this.#context = context;
   }
 
-  note(copy: Member): void {
-    if (!this.#isReported(copy)) this.#reported.push(copy);
+  /** Returns whether the report is news. */
+  note(copy: Member): boolean {
+    if (this.#isReported(copy)) return false;
+    this.#reported.push(copy);
+    return true;
   }
 
   /**

@@ -42,8 +42,11 @@ export class Acknowledgements {
     this.#sentMs = this.#context.nowMs;
     const { offset } = this.#context.history;
     const synced = this.#synced.offset === NOT_SYNCED ? [] : ['FACK', String(this.#synced.offset)];
-    const claim = this.#context.membership?.claim(offset, this.#synced.offset) ?? null;
+    const { membership } = this.#context;
+    const claim = membership?.claim(offset, this.#synced.offset) ?? null;
     const member = claim === null ? [] : ['MEMBER', claim];
+    const grant = membership?.takeLeaseGrant?.() ?? null;
+    if (grant !== null) member.unshift('LEASE', grant);
     this.#send(encodeCommand(['REPLCONF', 'ACK', String(offset), ...synced, ...member]));
   }
 }

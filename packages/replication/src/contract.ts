@@ -55,6 +55,10 @@ export interface Membership {
   readonly isEager: boolean;
   /** The value of `MEMBER` in an acknowledgement of these offsets; null for none. `syncedOffset` is -1 if nothing is synced. */
   claim(offset: number, syncedOffset: number): string | null;
+  /** At a primary: the request for a read lease that its next mark carries; null for none. @internal */
+  takeLeaseRequest?(): string | null;
+  /** The request that this acknowledgement grants; null for none. @internal */
+  takeLeaseGrant?(): string | null;
 }
 
 /** The inputs of the machine. */

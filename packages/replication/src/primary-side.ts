@@ -2,7 +2,7 @@
 // they can continue with any node of the same history.
 
 import { assert } from '@slotmesh/machine';
-import type { Arguments } from '@slotmesh/resp';
+import { type Arguments, encodeCommand } from '@slotmesh/resp';
 import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { Context } from './context.ts';
 import type { PartialRefusal, ReplicationInput } from './contract.ts';
@@ -279,7 +279,8 @@ export class PrimarySide {
     const { history, isPrimary, membership } = this.#context;
     this.wantsAcks = false;
     if (!isPrimary || (this.table.attached.length === 0 && membership === null)) return;
-    history.appendKeepalive(GETACK);
+    const request = membership?.takeLeaseRequest?.() ?? null;
+    history.appendKeepalive(request ? encodeCommand(['REPLCONF', 'GETACK', request]) : GETACK);
     this.markOffset = history.offset;
   }
 

@@ -27,7 +27,7 @@ function serviceObstacle({ cluster, replication }: ServerParts): string | null {
   const joining = cluster?.automation?.notReadyReason;
   if (joining) return joining;
   if (cluster?.topology.clusterState === 'fail') return 'the cluster is down';
-  if (cluster?.durable?.isDown && (cluster.durable.readablePosition ?? -1) < 0)
+  if (cluster?.durable?.isDown && (cluster.durable.readableOffset ?? -1) < 0)
     return 'the writes of this shard cannot become durable';
   if (cluster?.holdsLease === false) return 'this primary has no write lease';
   const isBehind = replication.role === 'replica' && (!replication.isLinkUp || replication.isTorn);

@@ -138,13 +138,9 @@ const ROWS: readonly Row[] = [
     breaks: 'A read waits for earlier writes, but not for a proof that no member has taken over.',
     edits: [
       {
-        file: REPLIES,
-        find: 'session.awaitedOffset = session.replicationOffset + 1;',
-        replace: `if (command.flags & CommandFlag.readonly) {
-          session.awaitedOffset = session.replicationOffset;
-          return;
-        }
-        session.awaitedOffset = session.replicationOffset + 1;`,
+        file: `${SERVER}/durable-shard.ts`,
+        find: 'this.reads.noteRead(session);',
+        replace: '',
       },
     ],
     options: runs('takeover'),

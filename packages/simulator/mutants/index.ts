@@ -20,6 +20,7 @@ import { LOST_WRITES } from './lost-writes.ts';
 import { MEMBERSHIP } from './membership.ts';
 import { MIGRATION } from './migration.ts';
 import { type Mutant, MutantError } from './mutant.ts';
+import { READS } from './reads.ts';
 import { RECEIPTS_AND_MESSAGES } from './receipts.ts';
 import { RECOMMENDED } from './recommended.ts';
 import { RECOVERY } from './recovery.ts';
@@ -51,6 +52,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...APPEND_ONLY,
   ...DEFINITIONS,
   ...DURABLE,
+  ...READS,
   ...CACHE,
   ...HTTP,
   ...TOOL,

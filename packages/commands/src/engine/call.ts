@@ -228,7 +228,7 @@ export class Calls implements CommandCaller {
 
   /** Feeds what a command has changed. If that fails, replicas and the file differ from the data from now on. */
   #propagate(context: CommandContext, args: Arguments, before: number): void {
-    const { propagation, replication, filePositions, names } = this.#server;
+    const { propagation, replication, filePositions, keyPositions, names } = this.#server;
     const { session, isInner } = context;
     const hasReceipts = !isInner && session.receipts !== null && session.receipts.id !== '';
     const note = isInner || context.failed ? null : this.receiptNote;
@@ -243,18 +243,28 @@ export class Calls implements CommandCaller {
         // A repeated write changes nothing, and its reply acknowledges the first one.
         filePositions.awaitAll(session.caller ?? session);
       }
-      if (isInner) return;
+      if (isInner) {
+        if (keyPositions.isActive) keyPositions.noteInner(context.command, args);
+        return;
+      }
       if (note !== null && belongsInFile(note)) propagation.addNote(Sink.file, note);
       const hasReceipt = hasReceipts && this.#record(context, before);
       if (propagation.end()) filePositions?.noteWrite(session, context.command);
-      else if (filePositions?.holdsReads) filePositions.noteRead(session, context.command, args);
       // WAIT of this client waits for this offset.
       session.replicationOffset = replication?.offset ?? 0;
-      if (hasReceipt) this.#server.durableReplies?.awaitMembers(session);
-      else this.#server.durableReplies?.noteCommand(session, context.command);
+      if (keyPositions.isActive) this.#awaitWrites(context, args, hasReceipt);
     } catch (error) {
       throw new HalfChangedError(context.command.fullName, error);
     }
+  }
+
+  /** Has the reply wait for the writes that it shows. */
+  #awaitWrites({ session, command }: CommandContext, args: Arguments, hasReceipt: boolean): void {
+    const { keyPositions, filePositions, durableReplies, availability } = this.#server;
+    const showsData = keyPositions.noteCommand(command, args, availability.isBusy);
+    if (showsData) filePositions?.noteRead(session, keyPositions.position);
+    if (hasReceipt) durableReplies?.awaitMembers(session);
+    else if (showsData) durableReplies?.noteCommand(session, command, keyPositions);
   }
 
   /** Returns whether the unit has got a receipt. One that the gate has withdrawn has neither an effect nor this reply. */

@@ -63,8 +63,7 @@ export class ServerState extends Services {
   stateChanged(): void {
     const { availability, filePositions, propagation } = this;
     const { isReplica: wasReplica, isDemoted: wasDemoted } = availability;
-    filePositions?.update();
-    this.#updateDurableReplies();
+    this.#updateHeldReplies();
     availability.read();
     this.messages.stateChanged();
     if (filePositions?.isActive === false) propagation.reset(Sink.file);
@@ -80,10 +79,16 @@ export class ServerState extends Services {
     }
   }
 
-  #updateDurableReplies(): void {
+  #updateHeldReplies(): void {
+    const { filePositions, keyPositions } = this;
     const durable = this.ports.cluster?.durable;
+    if (filePositions?.update()) keyPositions.begin();
     if (!durable?.holdsReplies || this.replication === null) this.durableReplies = null;
-    else this.durableReplies ??= new DurableReplies(durable, this.replication, this.table);
+    else if (this.durableReplies === null) {
+      this.durableReplies = new DurableReplies(durable, this.replication, this.table);
+      keyPositions.begin();
+    }
+    keyPositions.isActive = this.durableReplies !== null || filePositions?.holdsReads === true;
   }
 
   /** A script that is paused ends with this error, and its changes are taken back if that is possible. */

@@ -127,8 +127,8 @@ export function stateRefusal(
 
 /** A shard with durable writes and full disks still shows the keys that all its members have saved. */
 function isConfirmedRead(server: ServerState, command: Command, args: Arguments): boolean {
-  const position = server.durableReplies?.readablePosition ?? -1;
-  return position >= 0 && server.filePositions?.readsOnlyUpTo(position, command, args) === true;
+  const offset = server.durableReplies?.readableOffset ?? -1;
+  return offset >= 0 && server.keyPositions.readsOnlyUpTo(offset, command, args);
 }
 
 /** While a script is paused, only what can end it may run, and what changes nothing but the client's own state. */

@@ -2,6 +2,8 @@
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { InfoField } from '@slotmesh/metrics';
+import type { Arguments } from '@slotmesh/resp';
+import type { Session } from '../sessions/session.ts';
 
 /** CLUSTER DURABLE ON, OFF and ACCEPT-LOSS. */
 export type DurableOrder = 'on' | 'off' | 'acceptLoss';
@@ -32,8 +34,12 @@ export interface DurablePort {
   readonly holdsReplies: boolean;
   /** Its replies cannot become safe for now, so commands on data are refused. */
   readonly isDown: boolean;
-  /** While it is down, a read may still run if its keys were last written up to this position of the append-only file. -1: none may. @internal */
-  readonly readablePosition?: number;
+  /** While it is down, a read may still run if its keys were last written up to this offset of the stream. -1: none may. @internal */
+  readonly readableOffset?: number;
+  /** A client has read keys that were last written at this offset. Without this method, a read waits like a write. @internal */
+  noteRead?(session: Session, offset: number): void;
+  /** At a replica: the stream has a `REPLCONF GETACK`, which is acknowledged next. @internal */
+  noteMark?(args: Arguments): void;
   /** It serves no client, and its copy may yet be compared with others, so it must not evict. @internal */
   readonly keepsKeys?: boolean;
   /** It has just become the primary, and its replies wait for `min-replicas-to-write` members, so writes need no refusal. @internal */

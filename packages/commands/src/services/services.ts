@@ -29,6 +29,7 @@ import { CommandObserver } from './observer.ts';
 import { ChangeFeed } from './propagation/change-feed.ts';
 import type { DurableReplies } from './propagation/durable-replies.ts';
 import { FilePositions } from './propagation/file-positions.ts';
+import { KeyPositions } from './propagation/key-positions.ts';
 import { Propagation } from './propagation/propagation.ts';
 import { UndoLog } from './propagation/undo-log.ts';
 import { Receipts } from './receipts/receipts.ts';
@@ -57,6 +58,7 @@ export abstract class Services {
   readonly appendOnly: AppendOnlyPort | null;
   /** Null without {@link appendOnly}. */
   readonly filePositions: FilePositions | null;
+  readonly keyPositions: KeyPositions;
   /** Null unless this is a primary with durable writes. */
   durableReplies: DurableReplies | null = null;
   readonly feed: ChangeFeed;
@@ -100,8 +102,9 @@ export abstract class Services {
     this.databases = [...ports.keyspace.databases];
     this.replication = ports.replication ?? null;
     this.appendOnly = ports.appendOnly ?? null;
-    this.filePositions = this.appendOnly && new FilePositions(this.appendOnly, table);
-    this.feed = new ChangeFeed(this.replication?.feed, this.filePositions ?? undefined);
+    this.filePositions = this.appendOnly && new FilePositions(this.appendOnly);
+    this.keyPositions = new KeyPositions(this, table);
+    this.feed = new ChangeFeed(this.keyPositions, this.replication?.feed, this.appendOnly?.feed);
     this.undo = new UndoLog(this, expiresElements);
     this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);

@@ -192,6 +192,8 @@ export class Session {
   awaitsSync = false;
   /** With durable writes: the replication offset that the shard's members must have before `reply` is sent. The host clears it to 0. */
   awaitedOffset = 0;
+  /** The same for reads: the offset that the members must have applied, unless the leader has a lease. @internal */
+  awaitedMark = 0;
   /** Set by commands that change users or libraries which the cluster keeps equal. The host holds the reply, and clears this field. */
   awaitedDefinitions: Set<DefinitionKind> | null = null;
 

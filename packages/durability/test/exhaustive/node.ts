@@ -3,10 +3,13 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Durability, DurabilityEffect, DurabilityInput, Register } from '../../src/index.ts';
+import { PROMISE_MS } from '../../src/limits.ts';
 import { electionFactsOf, factsOf, OPTIONS, recordOf, registerOf } from '../fixtures.ts';
 import { isFor, type Output } from './outputs.ts';
 
 const AT_ONCE = Object.freeze({ ...OPTIONS, downAfterMs: 0 });
+
+const LEASE_REQUEST = 'lease';
 
 export const NAMES = ['a', 'b', 'c'] as const;
 export type Name = (typeof NAMES)[number];
@@ -20,6 +23,9 @@ export type Event =
   /** It learns which nodes run, so as a leader it makes them its keepers. */
   | 'finds new keepers'
   | 'waits a second'
+  /** Once in a run, and before the leader's clock has moved. */
+  | 'asks for a lease'
+  | 'outlasts its lease'
   /** It believes that the other node is dead, rightly or not. */
   | `loses ${Name}`
   | `follows ${Name}`;
@@ -61,6 +67,7 @@ export class Node {
   lost = '';
   knowsNodes = false;
   hasRead = false;
+  hasGranted = false;
   held: { readonly kind: 'written' | 'stale'; entry: string; offset: number }[] = [];
   disk: readonly Register[];
   saving: readonly Register[] | null = null;
@@ -100,6 +107,8 @@ export class Node {
     else if (action === 'save') this.#endSave();
     else if (action?.kind === 'message' || action?.kind === 'ack') this.#step(action);
     else if (action?.kind === 'stream') this.#replicate(action);
+    else if (action?.kind === 'elapsed')
+      this.nowMs = Math.max(this.nowMs, this.machine.promisedUntilMs);
     else if (action?.kind === 'written') this.#read(action.entry);
     this.#settle();
     this.#publish();
@@ -138,7 +147,11 @@ export class Node {
     const event = this.nextEvent!;
     this.eventCount++;
     if (event === 'takes a write') this.#hold('written', `write-${this.name}${this.eventCount}`);
-    else if (event === 'is promoted') this.#follow(this.name);
+    else if (event === 'asks for a lease') this.entries = [...this.entries, LEASE_REQUEST];
+    else if (event === 'outlasts its lease') {
+      this.nowMs += PROMISE_MS;
+      this.outputs.push({ kind: 'elapsed', from: this.name });
+    } else if (event === 'is promoted') this.#follow(this.name);
     else if (event === 'finds new keepers') {
       // A server looks at the other nodes just before a tick.
       this.knowsNodes = true;
@@ -158,6 +171,8 @@ export class Node {
     this.knowsNodes = false;
     Object.assign(this, { held: [], saving: null, isDirty: false, linkTerm: 0, lost: '' });
     this.machine = this.#start();
+    this.hasGranted = false;
+    if (this.setup.events.a?.includes('asks for a lease')) this.machine.promise(this.nowMs);
   }
 
   #dropData(): void {
@@ -178,11 +193,19 @@ export class Node {
       if (this.entries.some((entry, i) => entry !== entries[i])) this.#dropData();
       this.linkTerm = term;
     }
+    if (entries.includes(LEASE_REQUEST, this.entries.length) && from === 'a') {
+      this.machine.promise(this.nowMs);
+      this.hasGranted = true;
+    }
     if (entries.length > this.entries.length) this.entries = [...entries];
   }
 
   /** A client that knows of an acknowledged write reads here. Only a read that would be stale is of interest. */
   #read(entry: string): void {
+    if (this.nowMs < this.machine.leaseEndMs && this.machine.awaited.length > 0) {
+      if (this.entries.includes(entry)) this.#note('reads by its lease');
+      else this.outputs.push({ kind: 'stale', from: this.name, entry });
+    }
     if (this.hasRead || this.entries.includes(entry) || !this.#hold('stale', entry)) return;
     this.hasRead = true;
     this.#note('holds a stale read');
@@ -251,7 +274,15 @@ export class Node {
     if (isLeading) outputs.push({ kind: 'stream', from, term, entries });
     if (this.linkTerm === 0) return;
     const member = { node: from, dataId: this.dataId };
-    outputs.push({ kind: 'ack', to: this.primary!, member, term, offset: entries.length });
+    const grant = this.hasGranted && this.primary === 'a' && { askedMs: 0 };
+    outputs.push({
+      kind: 'ack',
+      to: this.primary!,
+      member,
+      term,
+      offset: entries.length,
+      ...grant,
+    });
   }
 
   #note(text: string): void {

@@ -11,6 +11,8 @@ export type Output =
       readonly term: number;
       readonly entries: readonly string[];
     }
+  /** The time of a promise has passed since the leader asked for its lease. No promise can end before that. */
+  | { readonly kind: 'elapsed'; readonly from: string }
   | { readonly kind: 'chosen'; readonly record: ShardRecord }
   /** A client has got the reply to its write, from the leader of `record`. */
   | { readonly kind: 'written'; readonly entry: string; readonly record: ShardRecord }
@@ -20,7 +22,7 @@ export type Output =
   | { readonly kind: 'note'; readonly from: string; readonly text: string };
 
 export function isFor(output: Output, name: string): boolean {
-  if (output.kind === 'stream') return output.from !== name;
+  if (output.kind === 'stream' || output.kind === 'elapsed') return output.from !== name;
   return 'to' in output ? output.to === name : output.kind === 'written';
 }
 
@@ -44,7 +46,9 @@ export function describeOutput(output: Output): string {
     case 'message':
       return `${output.from}'s ${describeMessage(output.message)}`;
     case 'ack':
-      return `${output.member.dataId}'s ack of offset ${output.offset} in term ${output.term}`;
+      return `${output.member.dataId}'s ack of offset ${output.offset} in term ${output.term}${output.askedMs === undefined ? '' : ', with a grant'}`;
+    case 'elapsed':
+      return `the time since ${output.from}'s request`;
     case 'stream':
       return `${output.from}'s stream [${output.entries.join(' ')}] of term ${output.term}`;
     case 'chosen':

@@ -144,4 +144,29 @@ export const SCENARIOS = {
       ['chosen 2.1(leader a, members a, keepers a b c after a)'],
     ],
   },
+  'a member takes over from a leader with a lease': {
+    members: 'ab',
+    keepers: 'abc',
+    events: {
+      a: ['asks for a lease', 'outlasts its lease'],
+      b: ['loses a', 'is promoted', 'takes a write'],
+    },
+    reaches: [['with a grant', 'write-b3 acknowledged', 'a holds a stale read']],
+  },
+  'a member restarts during a lease': {
+    members: 'ab',
+    keepers: 'ab',
+    dead: 'c',
+    events: {
+      a: ['asks for a lease', 'takes a write', 'outlasts its lease'],
+      b: ['restarts with its data', 'is promoted'],
+    },
+    reaches: [['a reads by its lease', 'chosen 2.0(leader b']],
+  },
+  'one of two members grants a lease': {
+    members: 'abc',
+    keepers: 'abc',
+    events: { a: ['asks for a lease'], b: ['loses a', 'loses c', 'is promoted', 'takes a write'] },
+    reaches: [["c's ack of offset 1 in term 1, with a grant", 'write-b4 acknowledged']],
+  },
 } as const satisfies Record<string, Scenario>;

@@ -28,6 +28,7 @@ import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
+import { chooseLinks } from './link-choice.ts';
 import { ModeGate } from './mode-gate.ts';
 import { GRANTED_REQUESTS } from './request-window.ts';
 import { isListPop } from './split-pop.ts';
@@ -183,7 +184,8 @@ export class CommandRunner {
     const { isSingleShard, emulatesDatabases } = client.mode;
     if (isSingleShard && slot !== NO_KEYS && command !== null) slot = ONLY_SLOT;
     const isBehindChange = this.#subscriptions.isChanging && rule?.kind !== 'subscription';
-    if (isBehindChange || (isSingleShard && this.#gate.couldOvertake(rule))) {
+    const mustWait = isBehindChange || !chooseLinks(client, rule, this.#transactions.isOpen);
+    if (mustWait || (isSingleShard && this.#gate.couldOvertake(rule))) {
       client.hold(copyArguments(args));
       return;
     }

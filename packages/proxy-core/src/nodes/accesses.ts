@@ -2,8 +2,8 @@
 
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { type Greeting, greetingFor, type Login } from './greeting.ts';
+import type { LinkHost } from './link-host.ts';
 import { NodeAccess } from './node-access.ts';
-import type { LinkHost } from './node-link.ts';
 
 /** A group is closed when it has had no client for this long, plus the time for which a command may be retried. */
 const UNUSED_MS_MAX = 60_000;

@@ -18,6 +18,8 @@ export abstract class Caller extends RoutedClient {
 export class SharedCaller extends Caller {
   /** Change it only while no command is unanswered. */
   links: SharedLinks;
+  /** Its commands take the links for reads. Change it only while no command is unanswered. */
+  isReading = false;
   readonly #seat: number;
   /** Callers that wait for a reply on behalf of this one. */
   #delegates: Set<SharedCaller> | null = null;
@@ -31,7 +33,7 @@ export class SharedCaller extends Caller {
 
   linkTo(node: ClusterNode, request: RoutedRequest): RequestLink {
     if (request.isAlone) return this.links.sideLinkTo(node, request);
-    return this.links.linkTo(node, this.#seat);
+    return this.links.linkTo(node, this.#seat, this.isReading);
   }
 
   /** A caller for one command that the proxy sends on behalf of this one. Its reply goes to `write`. */

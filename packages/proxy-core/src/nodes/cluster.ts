@@ -29,13 +29,13 @@ import { settleBrokenLink } from './broken-links.ts';
 import { type Caller, SharedCaller } from './caller.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { Departures } from './departures.ts';
+import type { LinkHost } from './link-host.ts';
 import { encodeOpen } from './link-receipts.ts';
 import { LostPrimaries } from './lost-primaries.ts';
 import { MemberNetwork } from './member-network.ts';
 import { addressOf } from './members.ts';
 import { NamedNetwork } from './named-network.ts';
 import { ABOUT_NODE, NodeCommands } from './node-commands.ts';
-import type { LinkHost } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
 import type { BrokenLink } from './request-link.ts';
@@ -90,6 +90,7 @@ export class Cluster implements LinkHost {
   readonly accesses: Accesses;
   readonly sentScripts: SentScripts = new SentScripts();
   readonly openReceipts: Uint8Array;
+  hasDurableWrites = false;
   /** For commands with the rights of the proxy itself. */
   readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */

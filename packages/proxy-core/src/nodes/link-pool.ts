@@ -2,7 +2,8 @@
 
 import type { ClusterNode } from '@slotmesh/router';
 import type { GreetingSource } from './greeting.ts';
-import { type LinkHost, NodeLink } from './node-link.ts';
+import type { LinkHost } from './link-host.ts';
+import { NodeLink } from './node-link.ts';
 
 /** Free connections that are kept for each node. */
 const FREE_MAX = 16;

@@ -8,8 +8,8 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import { encodeCommand, latin1 } from '@slotmesh/resp';
 import { isString } from '../protocol/merge-replies.ts';
 import { delay, startTask, type Task } from '../runtime/task.ts';
+import type { LinkHost } from './link-host.ts';
 import type { LinkPool } from './link-pool.ts';
-import type { LinkHost } from './node-link.ts';
 import { PinnedCaller } from './pinned-caller.ts';
 
 const MINUS = 0x2d;

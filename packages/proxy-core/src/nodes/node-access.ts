@@ -1,9 +1,9 @@
 // The connections to the nodes for one protocol, one login and one database.
 
 import type { Greeting } from './greeting.ts';
+import type { LinkHost } from './link-host.ts';
 import { LinkPool } from './link-pool.ts';
 import { ListSignals } from './list-signals.ts';
-import type { LinkHost } from './node-link.ts';
 import { SharedLinks } from './shared-links.ts';
 
 export class NodeAccess {

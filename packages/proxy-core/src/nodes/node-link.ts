@@ -16,23 +16,15 @@ import { encodeCommand, ProtocolError } from '@slotmesh/resp';
 import {
   type ClusterNode,
   RawReplies,
-  type RequestRouter,
   type RoutedRequest,
   readRedirection,
   refusalOf,
 } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
-import type { Metrics, ReplyObserver } from '../metrics/metrics.ts';
+import type { ReplyObserver } from '../metrics/metrics.ts';
 import { concatBytes, startsWith, utf8Bytes } from '../runtime/bytes.ts';
-import type {
-  Connection,
-  ConnectionHandler,
-  HostNetwork,
-  HostTime,
-  Timer,
-} from '../runtime/host.ts';
+import type { Connection, ConnectionHandler, Timer } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
-import type { Turn } from '../runtime/turn.ts';
 import {
   BatchReplies,
   batchError,
@@ -42,11 +34,11 @@ import {
   lacksReplicas,
 } from './batch-replies.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
+import type { LinkHost } from './link-host.ts';
 import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
 import { LinkScripts, runsScript } from './link-scripts.ts';
-import type { BrokenLink, LostRequest, RequestLink } from './request-link.ts';
+import type { LostRequest, RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
-import type { SentScripts } from './sent-scripts.ts';
 
 const MINUS = 0x2d;
 const GREATER = 0x3e;
@@ -69,30 +61,6 @@ const STALL_MS = 500;
 const COPIED_BYTES_MAX = 256 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
 const decoder = new TextDecoder();
-
-/** What all links of a proxy have in common. */
-export interface LinkHost {
-  readonly turn: Turn;
-  readonly time: HostTime;
-  readonly network: HostNetwork;
-  readonly router: RequestRouter;
-  readonly metrics: Metrics;
-  readonly sentScripts: SentScripts;
-  /** The command that asks a node for receipts. */
-  readonly openReceipts: Uint8Array;
-  /** A link has ended with unanswered requests. */
-  readonly linkBroke: (link: BrokenLink) => void;
-  /** The slot table may be wrong. */
-  readonly refresh: () => void;
-  /** A node knows no owner of a slot. It may have been reset, and could join another cluster next. */
-  readonly slotUnserved: (node: ClusterNode) => void;
-  /** A node has refused keys in several slots, which the proxy sends only to a single shard. */
-  readonly slotsCrossed: () => void;
-  /** A link can be used. */
-  readonly nodeAnswered: (node: ClusterNode) => void;
-  /** A link has ended for another reason than a decision of the proxy. */
-  readonly linkFailed: (node: ClusterNode, reason: string) => void;
-}
 
 /** A connection to a node. */
 export class NodeLink implements ConnectionHandler, RequestLink {
@@ -359,6 +327,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   #opened(bytes: Uint8Array, start: number, end: number): void {
     this.#receipts.opened(bytes, start, end);
+    this.#host.hasDurableWrites = this.#receipts.isDurable;
     this.#isOpening = false;
     // A held write would overtake an earlier command of its client that the node has refused. On a new link they keep their order.
     if (this.#receipts.ticket !== null && this.#held?.some(followsRefusal)) this.retire();

@@ -3,8 +3,9 @@
 import type { ClusterNode, RequestBatch, RoutedRequest } from '@slotmesh/router';
 import { type Task, waitFor } from '../runtime/task.ts';
 import { Caller } from './caller.ts';
+import type { LinkHost } from './link-host.ts';
 import type { LinkPool } from './link-pool.ts';
-import type { LinkHost, NodeLink } from './node-link.ts';
+import type { NodeLink } from './node-link.ts';
 import { NO_LINK, type RequestLink } from './request-link.ts';
 
 /** The result of a command that was interrupted. */

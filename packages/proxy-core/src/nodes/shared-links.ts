@@ -3,10 +3,14 @@
 // A node closes a connection that exceeds one of its limits, and the writes of other clients on it would fail. So two kinds of requests
 // take side links instead. A large one has a link to itself. Reads that were lost when the node closed a connection share one, where
 // they can harm only other reads, which are repeated.
+//
+// A shard with durable writes holds the reply to a write, and with it all later replies of its connection. So each shared link has a twin
+// for the clients that are only reading.
 
 import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
 import type { GreetingSource } from './greeting.ts';
-import { type LinkHost, NodeLink } from './node-link.ts';
+import type { LinkHost } from './link-host.ts';
+import { NodeLink } from './node-link.ts';
 
 /** No node refuses a smaller request: this is the least that `proto-max-bulk-len` and `client-query-buffer-limit` can be. */
 export const LARGE_REQUEST_BYTES: number = 1024 * 1024;
@@ -18,24 +22,26 @@ export class SharedLinks {
   readonly #host: LinkHost;
   readonly #source: GreetingSource;
   readonly #linksPerNode: number;
-  /** The shared links, then the side link for reads, then those for large requests. */
+  readonly #firstSide: number;
+  /** The shared links, their twins, the side link for reads, and those for large requests. */
   readonly #byNode: Map<ClusterNode, NodeLink[]> = new Map();
 
   constructor(host: LinkHost, source: GreetingSource, linksPerNode: number) {
     this.#host = host;
     this.#source = source;
     this.#linksPerNode = linksPerNode;
+    this.#firstSide = 2 * linksPerNode;
   }
 
-  linkTo(node: ClusterNode, seat: number): NodeLink {
-    return this.#linkAt(node, seat % this.#linksPerNode);
+  linkTo(node: ClusterNode, seat: number, isReading: boolean): NodeLink {
+    return this.#linkAt(node, (seat % this.#linksPerNode) + (isReading ? this.#linksPerNode : 0));
   }
 
   /** For a request that the router sends alone. */
   sideLinkTo(node: ClusterNode, { start, end }: RoutedRequest): NodeLink {
-    if (end - start < LARGE_REQUEST_BYTES) return this.#linkAt(node, this.#linksPerNode);
+    if (end - start < LARGE_REQUEST_BYTES) return this.#linkAt(node, this.#firstSide);
     const links = this.#byNode.get(node) ?? [];
-    let index = this.#linksPerNode + 1;
+    let index = this.#firstSide + 1;
     while (links[index]?.isOpen && links[index].waiting > 0) index++;
     return this.#linkAt(node, index);
   }
@@ -50,7 +56,7 @@ export class SharedLinks {
     if (link === undefined || !link.isOpen) {
       const { greeting } = this.#source;
       const observer = greeting.isUnobserved ? null : this.#host.metrics.observerFor(node);
-      const isSide = index >= this.#linksPerNode;
+      const isSide = index >= this.#firstSide;
       link = new NodeLink(this.#host, node, greeting, observer, isSide);
       links[index] = link;
     }
@@ -74,7 +80,7 @@ export class SharedLinks {
 
   closeIdleSideLinks(nowMs: number): void {
     for (const links of this.#byNode.values()) {
-      for (const link of links.slice(this.#linksPerNode)) {
+      for (const link of links.slice(this.#firstSide)) {
         if (link?.waiting === 0 && nowMs - link.activeMs > SIDE_IDLE_MS_MAX) link.close();
       }
     }

@@ -60,6 +60,7 @@ const REGISTER: DataType = {
       () => setIfMissing(value),
       () => setIfMissing(VOLATILE + value, 'PX', `${Math.round(dice.logarithmic(20, 3000))}`),
       () => read(['EXISTS', key], (state) => Number(state !== '')),
+      () => read(['EVAL_RO', "return redis.call('GET', KEYS[1])", '1', key], orNull),
     ])();
   },
 };

@@ -19,9 +19,9 @@ function reject(
 }
 
 /** No connection between this node and any other one opens. Returns a function that ends this. */
-export function wallIn(world: World, node: SimNode): () => void {
+export function wallIn(world: World, node: SimNode, channel?: Connection['channel']): () => void {
   const others = world.nodes.filter((one) => one !== node);
-  return reject(world, apart([node], others));
+  return reject(world, apart([node], others), channel);
 }
 
 /** Breaks the link between a primary and one of its replicas or keepers. Null if it has none. */

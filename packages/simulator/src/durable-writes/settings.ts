@@ -12,6 +12,7 @@ import { CACHE_FAULTS, cacheDirectives } from './cache.ts';
 import { DURABLE_FAULTS, MOVE_AMBUSH } from './faults.ts';
 import { HARDWARE_FAULTS } from './hardware.ts';
 import { DURABLE_INVARIANTS } from './invariants.ts';
+import { LEASE_RACE, LEASE_SPREAD_MAX, READ_LEASE } from './lease-race.ts';
 import { MOVE_SLOTS } from './moves.ts';
 import { DURABLE_OPERATORS } from './operators.ts';
 import { REFUSALS } from './refusals.ts';
@@ -55,6 +56,7 @@ export function withDurableRows(registry: Registry): Registry {
       ...REFUSALS,
       ...HARDWARE_FAULTS,
       MOVE_AMBUSH,
+      LEASE_RACE,
       VOLUME,
       CLONES,
       ...LASTING_FAULTS,
@@ -99,6 +101,8 @@ export function forDurable(
   const isLasting =
     !given.cache && given.faults === undefined && nodes > voters && lasting.chance(LASTING_CHANCE);
   const hasMoves = !isLasting && voters > 1 && nodes >= 2 * voters && moves.chance(MOVES_CHANCE);
+  const hasLease = given.faults === undefined && draw('read lease').chance(0.5);
+  const spread = Math.min(drawn.clockRate.max - 1, LEASE_SPREAD_MAX);
   const chosen = [
     ...some('general faults', general, 0, 3).filter((one) => !isLasting || mayPrecede(one)),
     ...some('faults', DURABLE_FAULTS, 1, 3),
@@ -109,6 +113,7 @@ export function forDurable(
     ...(!given.cache && draw('clones').chance(0.15) ? [CLONES] : []),
     ...(isLasting ? some('lasting faults', LASTING_FAULTS, 1, 3) : []),
     ...(given.cache ? CACHE_FAULTS : []),
+    ...(hasLease && !isLasting ? [LEASE_RACE] : []),
   ];
   const others = operators
     .map(({ name }) => name)
@@ -136,12 +141,14 @@ export function forDurable(
     'min-replicas-to-write': nodes > voters && draw('minimum').chance(0.25) ? '1' : '0',
     'slotmesh-writable-delay-ms': '0',
     ...(singleShard && { 'slotmesh-single-shard': 'yes' }),
+    ...(hasLease && READ_LEASE),
     ...(given.cache && cacheDirectives(draw('cache'))),
   };
   return {
     ...drawn,
     ...{ nodes, voters, start: 'files', durable: true },
     ...(singleShard && { singleShard }),
+    ...(hasLease && { clockRate: { min: 1 - spread, max: 1 + spread } }),
     ...(appendfsync && !given.cache && { appendfsync }),
     // Runs with this directive have slow scripts.
     ...(draw('scripts').chance(0.15) && { busyThresholdMs: 100 }),

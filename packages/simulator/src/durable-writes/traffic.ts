@@ -12,7 +12,7 @@ import { isInDoubt, isRefusal, textOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
 import { isSamePlace, knows } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
-import type { Place } from '../world/contract.ts';
+import type { Place, SimNode } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
 import { withMisses } from './cache.ts';
 import { CrossSlotRefusals } from './cross-slot-refusals.ts';
@@ -26,7 +26,7 @@ import {
   type Operation,
 } from './data-types.ts';
 import { describe, KeyHistory, type Sending } from './key-history.ts';
-import { claimants, primaryOf } from './shards.ts';
+import { claimants, machineOf, primaryOf } from './shards.ts';
 
 const CLIENTS = 4;
 const READ_CHANCE = 0.35;
@@ -94,6 +94,7 @@ export class Traffic {
       ? new CrossSlotRefusals(parts.world, parts.proxy)
       : null;
     if (this.#refusals !== null) parts.world.observe(this.#refusals);
+    parts.world.history.guarantees.race = (slot, primary) => this.#race(slot, primary);
   }
 
   /** One client sends an operation, or a few in a pipeline. */
@@ -127,6 +128,15 @@ export class Traffic {
         if (this.waiting.has(waiting)) waiting.line.leave(dice.chance(0.5));
       });
     } while (dice.chance(PIPELINE_CHANCE));
+  }
+
+  #race(slot: number, primary: SimNode): void {
+    const history = this.#keyToWrite(slot, 0);
+    for (const node of claimants(this.#parts.world, slot)) {
+      if (!machineOf(node).isLeading || !history.takesWrites) continue;
+      const operation = node === primary ? history.type.read(history.key) : this.#drawFor(history);
+      this.#send(this.#lineTo(node.place, CLIENTS), node.place, history, operation);
+    }
   }
 
   /** Sends a write on a connection of its own. Calls `served` if it is acknowledged. */

@@ -7,6 +7,8 @@ export class Guarantees {
   readonly ambushes: Set<(node: SimNode) => void> = new Set();
   /** Nodes that only clients who read can reach. */
   readonly readOnlyNodes: Set<SimNode> = new Set();
+  /** Has a client read at a primary, and another write the same key at its successor. The clients set it. */
+  race: ((slot: number, primary: SimNode) => void) | null = null;
   /** By slot: the generation of the record that promises it. */
   readonly #periods = new Map<number, number>();
   /** By slot: the lowest generation of the shards that it has been in since. */

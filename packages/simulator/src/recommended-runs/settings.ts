@@ -3,6 +3,7 @@
 import { CACHE_FAULTS } from '../durable-writes/cache.ts';
 import { DURABLE_FAULTS, shardFault, someOf } from '../durable-writes/faults.ts';
 import { HARDWARE_FAULTS } from '../durable-writes/hardware.ts';
+import { LEASE_RACE, READ_LEASE } from '../durable-writes/lease-race.ts';
 import { REFUSALS } from '../durable-writes/refusals.ts';
 import { type Fault, namesOf } from '../faults/fault.ts';
 import { joinFault, withJoinRows } from '../join-runs/settings.ts';
@@ -32,7 +33,10 @@ const SHARD_FAULTS = [...DURABLE_FAULTS, ...REFUSALS, ...HARDWARE_FAULTS];
 export function withRecommendedRows(registry: Registry, options?: SimulationOptions): Registry {
   const tables = withJoinRows(registry);
   const own = options ? faultsOfPreset(options.cache) : [...CACHE_FAULTS, REWRITE];
-  return { ...tables, faults: [...tables.faults, ...SHARD_FAULTS, PROXY_LINKS, ...own] };
+  return {
+    ...tables,
+    faults: [...tables.faults, ...SHARD_FAULTS, PROXY_LINKS, LEASE_RACE, ...own],
+  };
 }
 
 function faultsOfPreset(isCache = false): readonly Fault[] {
@@ -73,11 +77,15 @@ export function forRecommended(
       : 'some',
   } = given;
   const { faults, operators } = withJoinRows(registry);
+  const hasLease = given.faults === undefined && draw('read lease').chance(0.5);
+  // The write lease allows no more.
+  const spread = hasLease ? 0.009 : 0.001;
   const chosen = [
     ...some('pod faults', faults, 0, 3),
     ...some('shard faults', SHARD_FAULTS, 1, 3),
     ...some('preset faults', faultsOfPreset(cache), 0, 2),
     ...some('proxy faults', [PROXY_LINKS], 0, 1),
+    ...(hasLease ? [LEASE_RACE] : []),
   ];
   const dice = draw('cluster');
   const meanMs = dice.logarithmic(0.3, 8);
@@ -92,7 +100,7 @@ export function forRecommended(
     ...(!cache && { appendfsync: 'always' }),
     cluster: { nodeTimeoutMs: 3000, lease: true, requireFullCoverage: true, blacklistTtlS: 60 },
     replication: { replicas: 2 * voters, saveEveryMs: 0, shutdownTimeoutMs: 10_000, machine: {} },
-    clockRate: { min: 0.999, max: 1.001 },
+    clockRate: { min: 1 - spread, max: 1 + spread },
     delay: { minMs: Math.round(dice.fraction() * meanMs), meanMs },
     disk: { minMs: drawn.disk.minMs, meanMs: Math.min(drawn.disk.meanMs, 5) },
     faults: chosen.map((row) => joinFault(seed, row)),
@@ -107,6 +115,7 @@ export function forRecommended(
       'slotmesh-preset': cache ? 'cache' : 'store',
       'slotmesh-memory-limit': '512mb',
       requirepass: 'the-password',
+      ...(hasLease && READ_LEASE),
       ...(voters > 1 && { 'slotmesh-shards': `${voters}` }),
       ...(fill === 'memory' && { maxmemory: `${FULL_MEMORY_BYTES}` }),
       // With any delay, a replica keeps a small snapshot in a file, as it does a large one.

@@ -101,7 +101,10 @@ export const syncCommand: typeof psyncCommand = psyncCommand;
 /** The link to our primary asks by GETACK how far we are. All else is what a replica tells of itself. */
 export function replconfCommand(context: CommandContext, args: Arguments): void {
   if (!context.session.isPrimaryLink) handOver(context, args);
-  else if (args.count > 1 && isWord(args, 1, 'GETACK')) context.server.replication?.acknowledge();
+  else if (args.count > 1 && isWord(args, 1, 'GETACK')) {
+    context.server.ports.cluster?.durable?.noteMark?.(args);
+    context.server.replication?.acknowledge();
+  }
 }
 
 function handOver(context: CommandContext, args: Arguments): void {

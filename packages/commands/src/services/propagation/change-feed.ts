@@ -6,9 +6,12 @@
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { ReplicationFeed } from '../../ports/replication-port.ts';
+import type { KeyPositions } from './key-positions.ts';
 
 /** Bits of a mask. The first two have the values of `redis.REPL_AOF` and `redis.REPL_REPLICA`. */
 export const Sink = { file: 1, replicas: 2, migration: 4, all: 7 } as const;
+
+const STORED = Sink.file | Sink.replicas;
 
 export const ANY_DATABASE = -1;
 export const MULTI: Arguments = new CommandBuffer().begin('MULTI');
@@ -27,13 +30,19 @@ export class ChangeFeed {
   readonly #file: UnitFrame;
   readonly #migration: UnitFrame;
   readonly #listeners = new Listeners();
+  readonly #keys: KeyPositions;
   /** The unit may have several commands. Most units have one, which needs no frame. */
   #isFraming = false;
   #isUnitInFile = false;
   /** No sink gets anything, because the commands of a file are being replayed. */
   isSuspended = false;
 
-  constructor(replicas: ReplicationFeed = NO_SINK, file: ReplicationFeed = NO_SINK) {
+  constructor(
+    keys: KeyPositions,
+    replicas: ReplicationFeed = NO_SINK,
+    file: ReplicationFeed = NO_SINK,
+  ) {
+    this.#keys = keys;
     this.#replicas = new UnitFrame(replicas);
     this.#file = new UnitFrame(file);
     this.#migration = new UnitFrame(this.#listeners);
@@ -60,6 +69,7 @@ export class ChangeFeed {
   /** Feeds a command that stands alone. */
   send(sinks: number, database: number, command: Arguments): void {
     this.#send(sinks & this.#activeSinks, database, command);
+    if (this.#keys.isActive && (sinks & STORED) !== 0) this.#keys.noteFed(command, true);
   }
 
   #send(chosen: number, database: number, command: Arguments): void {
@@ -72,6 +82,7 @@ export class ChangeFeed {
   add(sinks: number, database: number, command: Arguments, isLast: boolean): void {
     const chosen = sinks & this.#activeSinks;
     if ((chosen & Sink.file) !== 0) this.#isUnitInFile = true;
+    if (this.#keys.isActive && (chosen & STORED) !== 0) this.#keys.noteFed(command, false);
     if (isLast && !this.#isFraming) {
       this.#send(chosen, database, command);
       return;
@@ -106,11 +117,13 @@ export class ChangeFeed {
   endUnit(): boolean {
     const isInFile = this.#isUnitInFile;
     this.#isUnitInFile = false;
-    if (!this.#isFraming) return isInFile;
-    this.#isFraming = false;
-    this.#replicas.end();
-    this.#file.end();
-    this.#migration.end();
+    if (this.#isFraming) {
+      this.#isFraming = false;
+      this.#replicas.end();
+      this.#file.end();
+      this.#migration.end();
+    }
+    this.#keys.unitEnded();
     return isInFile;
   }
 

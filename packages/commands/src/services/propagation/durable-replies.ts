@@ -1,19 +1,17 @@
 // Hot path at a primary with durable writes: which replies wait for the members of the shard.
 //
-// Every command that can show data waits, whatever it has answered: a failed SETNX, WRONGTYPE or an aborted EXEC show writes too.
+// A write waits for all of the stream, whatever it has answered: a failed SETNX shows writes too. A read waits for the writes of its keys,
+// and for a proof that this node still leads.
 
-import { type Command, CommandFlag, type CommandTable } from '@slotmesh/command-table';
+import type { Command, CommandTable } from '@slotmesh/command-table';
 import type { DurablePort } from '../../ports/durable-port.ts';
 import type { ReplicationPort } from '../../ports/replication-port.ts';
 import type { Session } from '../../sessions/session.ts';
-import { readsData } from './file-positions.ts';
+import { type KeyPositions, readsData } from './key-positions.ts';
 
 /** DEBUG has to work in a shard that is down. */
 function showsData(command: Command): boolean {
-  if (command.fullName === 'debug') return false;
-  return (
-    readsData(command) || (command.keys.length > 0 && (command.flags & CommandFlag.pubsub) === 0)
-  );
+  return command.fullName !== 'debug' && readsData(command);
 }
 
 export class DurableReplies {
@@ -36,8 +34,8 @@ export class DurableReplies {
     return this.#port.expectsReplicas === true;
   }
 
-  get readablePosition(): number {
-    return this.#port.readablePosition ?? -1;
+  get readableOffset(): number {
+    return this.#port.readableOffset ?? -1;
   }
 
   get stallReason(): string {
@@ -52,14 +50,14 @@ export class DurableReplies {
     return this.#showsData[command.id] === 1;
   }
 
-  /** A command of a client has run. Its reply waits for the first byte behind its writes, which the next mark covers. */
-  noteCommand(session: Session, command: Command): void {
+  /** A command of a client has run, and `keys` says what it depends on. */
+  noteCommand(session: Session, command: Command, keys: KeyPositions): void {
     if (!this.showsData(command)) return;
-    session.awaitedOffset = session.replicationOffset + 1;
-    this.#replication.requestAcks();
+    if (keys.isWrite || this.#port.noteRead === undefined) this.awaitMembers(session);
+    else this.#port.noteRead(session, keys.offset);
   }
 
-  /** The session's reply waits like that of a command on data. */
+  /** The session's reply waits for the first byte behind the stream, which the next mark covers. */
   awaitMembers(session: Session): void {
     session.awaitedOffset = this.#replication.offset + 1;
     this.#replication.requestAcks();

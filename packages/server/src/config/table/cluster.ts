@@ -115,6 +115,7 @@ export const CLUSTER_DIRECTIVES = [
   directive('slotmesh-replicas', integer(0, 0, REPLICAS_MAX), { fixed, used }),
   directive('slotmesh-durable', bool('no'), { fixed, used }),
   directive('slotmesh-durable-eviction', bool('no'), { fixed, used }),
+  directive('slotmesh-read-lease', bool('no'), { used }),
   directive('slotmesh-single-shard', bool('no'), { fixed, used }),
   directive('slotmesh-sentinel-port', integer(0, 0, PORT_MAX), { fixed, used }),
   directive('slotmesh-sentinel-announce-port', integer(0, 0, PORT_MAX), { used }),

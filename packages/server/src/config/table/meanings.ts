@@ -309,6 +309,8 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     'slotmesh-durable': 'That cluster starts with [durable writes](durable-writes.md).',
     'slotmesh-durable-eviction':
       'Allows [every eviction policy](durable-writes.md#eviction) with durable writes.',
+    'slotmesh-read-lease':
+      'With durable writes, a primary [answers reads without asking its replicas](durable-writes.md#faster-reads). That trusts the clocks.',
     'slotmesh-single-shard':
       'A primary with all slots turns [the single-shard mode](single-shard.md) on, unless an operator has switched it before.',
     'slotmesh-join-patience':

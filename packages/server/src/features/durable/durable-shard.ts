@@ -4,7 +4,7 @@
 // A node that has never heard of a shard in this mode does nothing here.
 
 import type { OperatorCommand, OperatorOutcome, RoleEffect } from '@slotmesh/cluster-core';
-import type { DurableOrder, DurablePort } from '@slotmesh/commands';
+import type { DurableOrder, DurablePort, Session } from '@slotmesh/commands';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import {
   Durability,
@@ -17,16 +17,17 @@ import {
 import { unreachable } from '@slotmesh/machine';
 import type { InfoField } from '@slotmesh/metrics';
 import type { NodesConf } from '@slotmesh/nodes-conf';
+import type { Arguments } from '@slotmesh/resp';
 import type { SlotCommit } from '@slotmesh/slot-migration';
 import type { Duplicate } from '../../cluster/duplicate-watch.ts';
 import type { ClusterFeature } from '../../cluster/features.ts';
 import type { DataGuarantor, LoadedData } from '../../persistence/persistence.ts';
 import { StartError, unsavedTable } from '../../runtime/start-error.ts';
-import { ConfirmedReads } from './confirmed-reads.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
 import { DiskHealth } from './disk-health.ts';
 import { ServerElectionFacts } from './election-facts.ts';
 import { EmptyShard } from './empty-shard.ts';
+import { FreshReads } from './fresh-reads.ts';
 import { MemberWaits } from './member-waits.ts';
 import {
   commandRefusal,
@@ -38,6 +39,7 @@ import {
   startRefusal,
 } from './orders.ts';
 import type { DurableParts } from './parts.ts';
+import { ReadLease } from './read-lease.ts';
 import { RecordCommit } from './record-commit.ts';
 import { ReplicaProtocol } from './replica-protocol.ts';
 import { formatState, parseState } from './saved-state.ts';
@@ -61,7 +63,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   readonly messageTypes: readonly number[] = [MESSAGE_TYPE];
   machine: Durability;
   readonly waits: MemberWaits;
-  readonly reads: ConfirmedReads;
+  readonly reads: FreshReads;
+  readonly lease: ReadLease;
   readonly moves: SlotMoves;
   readonly disk: DiskHealth;
   /** As commands were last told. */
@@ -101,13 +104,16 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     this.#facts = new ShardFacts(parts, this.#identity, this.disk);
     this.#electionFacts = new ServerElectionFacts(parts, this.disk);
     this.machine = this.#newMachine(state.registers);
-    this.reads = new ConfirmedReads(parts, this);
+    if (state.registers.length > 0) this.machine.promise(parts.server.clocks.clusterNow());
+    this.lease = new ReadLease(parts, this);
+    this.reads = new FreshReads(parts, this);
     this.waits = new MemberWaits(parts, this);
     this.#protocol = new ReplicaProtocol(parts, this.#identity, this);
     this.#emptyShard = new EmptyShard(parts, this.#facts, this);
     this.moves = new SlotMoves(parts, this.#emptyShard, this);
     this.#watchSettings();
     parts.barrier.add(this.waits);
+    parts.barrier.add(this.reads);
     parts.server.persistence.guarantor = this;
   }
 
@@ -176,6 +182,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   stop(isClean: boolean): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.lease.close();
     if (this.holdsReplies) this.waits.abandon();
     if (isClean && this.machine.record !== null) this.#identity.stopped();
   }
@@ -280,6 +287,16 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   }
 
   /** Hot path in the mode. */
+  noteRead(session: Session, offset: number): void {
+    this.waits.noteRead(session, offset);
+    this.reads.noteRead(session);
+  }
+
+  noteMark(args: Arguments): void {
+    this.#protocol.noteMark(args);
+  }
+
+  /** Hot path in the mode. */
   acknowledged(input: DurabilityInput): void {
     this.#step(input);
     if (this.machine.hasNewcomers) this.settle();
@@ -312,6 +329,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     replication.membership = machine.record === null ? null : this.#protocol;
     for (const effect of this.#effects.splice(0)) this.#carryOut(effect);
     if (this.#facts.isLoaded) this.#followRules();
+    if (machine.holdsReplies && machine.moves === null) this.lease.awaitPromise();
     if (machine.needsTicks || this.waits.size > 0) heartbeat.noteEvent();
   }
 
@@ -452,8 +470,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     return this.isDown || this.#parts.cluster.core.withholdsData;
   }
 
-  get readablePosition(): number {
-    return this.reads.position;
+  get readableOffset(): number {
+    return this.reads.readableOffset;
   }
 
   get safeOffset(): number {

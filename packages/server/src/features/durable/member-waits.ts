@@ -1,14 +1,15 @@
 // Hot path in the mode (per turn and client). The replies and published messages that wait for the members of the shard.
 //
-// A command waits for the first byte of the stream behind it. The next mark covers that byte, so its acknowledgement proves both that
-// the members have the command's writes and that none of them had taken over.
+// A write waits for the first byte of the stream behind it. The next mark covers that byte, so its acknowledgement proves both that
+// the members have the command's writes and that none of them had taken over. A read waits here only for the writes of its keys,
+// and gets the second proof from fresh-reads.ts.
 
 import type { Session } from '@slotmesh/commands';
 import { SyncedOffset } from '@slotmesh/replication';
 import { type HeldReplies, PositionWaits } from '../../replies/position-waits.ts';
 import type { ReplySource } from '../../replies/reply-barrier.ts';
-import type { ConfirmedReads } from './confirmed-reads.ts';
 import type { Acknowledges } from './data-identity.ts';
+import type { FreshReads } from './fresh-reads.ts';
 import type { DurableParts } from './parts.ts';
 
 /** Published messages beyond this are dropped while they wait. Their delivery is at most once anyway. */
@@ -20,7 +21,7 @@ export interface ShardProgress {
   readonly safeOffset: number;
   readonly isDown: boolean;
   readonly acknowledges: Acknowledges;
-  readonly reads: ConfirmedReads;
+  readonly reads: FreshReads;
 }
 
 export class MemberWaits implements ReplySource {
@@ -41,7 +42,16 @@ export class MemberWaits implements ReplySource {
   }
 
   get size(): number {
-    return this.#replies.size;
+    return this.#replies.size + this.#shard.reads.size;
+  }
+
+  /** The session has read keys that were last written at this offset. */
+  noteRead(session: Session, offset: number): void {
+    if (offset <= this.#shard.reads.confirmedOffset) return;
+    const { replication } = this.#parts.server;
+    // An expiry or an eviction has asked for no mark.
+    if (replication.machine.markOffset < offset) replication.requestAcks();
+    session.awaitedOffset = Math.max(session.awaitedOffset, offset);
   }
 
   notePush(session: Session): void {
@@ -64,9 +74,7 @@ export class MemberWaits implements ReplySource {
     session.awaitedOffset = 0;
     if (!this.#shard.holdsReplies) return 0;
     if (offset <= this.#releasedOffset || offset <= this.#safeOffset()) return 0;
-    const { isDown, reads } = this.#shard;
-    if (isDown && session.awaitedPosition <= reads.position) reads.hold(replies, offset);
-    else this.#replies.hold(replies, offset, true);
+    this.#replies.hold(replies, offset, true);
     return 1;
   }
 
@@ -98,9 +106,9 @@ export class MemberWaits implements ReplySource {
     const safeOffset = this.#safeOffset();
     const { offset } = this.#parts.server.replication;
     this.#releasedOffset = Math.max(this.#releasedOffset, Math.min(safeOffset, offset));
+    this.#shard.reads.advance(Math.min(safeOffset, offset));
     this.#replies.saved(safeOffset);
     this.#published.saved(safeOffset);
-    this.#shard.reads.advance();
   }
 
   /** A primary that stays a member over a crash has to have the stream on its own disk, like its replicas. */
@@ -111,7 +119,6 @@ export class MemberWaits implements ReplySource {
     // A file that ends inside a transaction has none of it.
     if (!server.processor.availability.isBusy) {
       this.#synced.update(appendOnly, server.replication.offset);
-      this.#shard.reads.noteSafe(Math.min(this.#synced.offset, safeOffset));
     }
     return Math.min(safeOffset, this.#synced.offset);
   }
@@ -123,7 +130,7 @@ export class MemberWaits implements ReplySource {
     this.#synced.clear();
     this.#replies.saved(Number.POSITIVE_INFINITY);
     this.#published.saved(Number.POSITIVE_INFINITY);
-    this.#shard.reads.abandon();
+    this.#shard.reads.releaseAll();
   }
 
   /** Closes the connections that wait. An error would make their clients repeat a write that may survive. */
@@ -134,9 +141,11 @@ export class MemberWaits implements ReplySource {
     for (const session of [...processor.clients]) {
       const isUnsafe =
         session.awaitedOffset > this.#releasedOffset ||
+        (session.awaitedMark > 0 && session.reply.length > 0) ||
         session.waitsFor?.kind === 'script' ||
         (hasUnsafeWrites && session.reply.length > 0 && !replication.isReplicaConnection(session));
       session.awaitedOffset = 0;
+      session.awaitedMark = 0;
       if (isUnsafe) session.transport.close();
     }
     this.#releasedOffset = 0;

@@ -3,14 +3,18 @@
 //   REPLCONF durable <shard>/<term>/<data id>            in the handshake. Only the leader of that shard accepts it, and only with that
 //                                                        term or a later one. So a replica never discards data for older ones.
 //   REPLCONF ACK ... MEMBER <data id>/<term>/<offset>    what the replica acknowledges as a member.
+//   REPLCONF GETACK <data id>/<time>                     a mark that asks for a read lease: see read-lease.ts.
+//   REPLCONF ACK ... LEASE <data id>/<time> MEMBER ...   the replica grants it. Releases up to 0.6.0 ignore both values.
 
 import type { Session } from '@slotmesh/commands';
 import type { Durability, DurabilityInput } from '@slotmesh/durability';
 import type { Membership } from '@slotmesh/replication';
 import { type Arguments, latin1 } from '@slotmesh/resp';
-import type { ConfirmedReads } from './confirmed-reads.ts';
+import { isWord } from '@slotmesh/resp/internal';
 import type { DataIdentity } from './data-identity.ts';
+import type { FreshReads } from './fresh-reads.ts';
 import type { DurableParts } from './parts.ts';
+import type { ReadLease } from './read-lease.ts';
 import { brokenSetting } from './settings.ts';
 
 /** Replicas of all servers try again after this code. */
@@ -27,7 +31,8 @@ function argumentText({ buffer, starts, ends }: Arguments, i: number): string {
 
 interface ProtocolOwner {
   readonly machine: Durability;
-  readonly reads: ConfirmedReads;
+  readonly reads: FreshReads;
+  readonly lease: ReadLease;
   acknowledged(input: DurabilityInput): void;
 }
 
@@ -82,6 +87,16 @@ export class ReplicaProtocol implements Membership {
     return prefix === '' || claimed < 0 ? null : `${prefix}/${claimed}`;
   }
 
+  /** The stream has a mark. */
+  noteMark(args: Arguments): void {
+    const asksForLease = args.count === 3 && args.ends[2] - args.starts[2] > 1;
+    if (asksForLease) this.#owner.lease.grant(argumentText(args, 2));
+  }
+
+  takeLeaseGrant(): string | null {
+    return this.#owner.lease.takeGrant();
+  }
+
   /** A replica that shuts down acknowledges nothing that its last data file may lack. An id that outlasts a crash needs a term that does. */
   #presentPrefix(): string {
     const { config, persistence } = this.#parts.server;
@@ -94,6 +109,10 @@ export class ReplicaProtocol implements Membership {
   }
 
   // ---- as a primary ------------------------------------------------------------------------------------------------
+
+  takeLeaseRequest(): string | null {
+    return this.#owner.lease.takeRequest();
+  }
 
   /** Sees a client's REPLCONF, SYNC or PSYNC first. Returns true if it has answered the command. */
   intercept(session: Session, args: Arguments): boolean {
@@ -128,14 +147,18 @@ export class ReplicaProtocol implements Membership {
     const found = CLAIM.exec(argumentText(args, args.count - 1));
     if (node === null || found === null) return;
     const member = { node, dataId: found[1] };
-    const { reads } = this.#owner;
-    if (reads.isListening)
-      reads.noteApplied(member, Number(found[2]), Number(argumentText(args, 2)));
+    const { reads, lease } = this.#owner;
+    const appliedOffset = Number(argumentText(args, 2));
+    if (!Number.isSafeInteger(appliedOffset)) return;
+    const hasGrant = args.count >= 7 && isWord(args, args.count - 4, 'LEASE');
+    reads.noteHeard(member);
     this.#owner.acknowledged({
       kind: 'ack',
       member,
       term: Number(found[2]),
       offset: Number(found[3]),
+      appliedOffset,
+      askedMs: hasGrant ? lease.askedMsOf(argumentText(args, args.count - 3)) : undefined,
     });
   }
 }

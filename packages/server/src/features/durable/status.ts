@@ -6,6 +6,7 @@ import type { Config } from '../../config/config.ts';
 import type { Acknowledges } from './data-identity.ts';
 import type { DiskHealth } from './disk-health.ts';
 import type { MemberWaits } from './member-waits.ts';
+import type { ReadLease } from './read-lease.ts';
 import { brokenSetting } from './settings.ts';
 
 interface ShardState {
@@ -13,6 +14,7 @@ interface ShardState {
   readonly nodeId: string;
   readonly acknowledges: Acknowledges;
   readonly waits: MemberWaits;
+  readonly lease: ReadLease;
   readonly disk: DiskHealth;
   readonly droppedCount: number;
 }
@@ -67,6 +69,7 @@ export function statusFields(shard: ShardState, config: Config): InfoField[] {
     ['durable_moving_slots', record.move?.slots.toString().replaceAll(' ', ',') ?? ''],
     ['durable_survives_crash', Number(shard.acknowledges === 'synced')],
     ['durable_waiting_replies', shard.waits.size],
+    ['durable_leased_replies', shard.lease.replyCount],
     ['durable_down', Number(isDown)],
     ['durable_stall', cause],
     ['durable_stall_reason', reason],

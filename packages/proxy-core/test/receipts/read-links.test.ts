@@ -1,0 +1,55 @@
+// In front of a durable shard, reads take other links than the writes of other clients.
+
+import { describe, expect, it } from 'vitest';
+import { durableShard, heal, leaderOf, repliesTo, sendLines } from '../support/durable-shard.ts';
+
+const READ_KEY = "return(redis.call('GET',KEYS[1]))";
+
+function withSlowReplica() {
+  const scene = durableShard();
+  const [writer, reader] = [scene.connect(), scene.connect()];
+  sendLines(scene, writer, ['MSET a 1 b 1']);
+  expect(repliesTo(writer, ['MSET'])).toEqual(['OK']);
+  sendLines(scene, reader, [`EVAL_RO ${READ_KEY} 1 a`]);
+  expect(repliesTo(reader, ['EVAL_RO'])).toEqual(['1']);
+  scene.cluster.nodes[1].disk.intercept = ({ path }, proceed) => {
+    if (path.endsWith('.aof')) scene.cluster.time.after(150, () => proceed());
+    else proceed();
+  };
+  return { scene, writer, reader };
+}
+
+describe('a read through the proxy', () => {
+  it.each(['GET a', 'MGET a c', 'HGETALL h', `EVAL_RO ${READ_KEY} 1 a`])(
+    'is answered before the earlier write of another client: %s',
+    (read) => {
+      const { scene, writer, reader } = withSlowReplica();
+      sendLines(scene, writer, ['SET b 2']);
+      sendLines(scene, reader, [read]);
+      expect([writer.received.length, reader.received.length]).toEqual([0, 1]);
+    },
+  );
+
+  it("keeps the order of its client's pipeline", () => {
+    const { scene, writer, reader } = withSlowReplica();
+    // The first read waits for this write, so the client's own write could overtake it on the other link.
+    sendLines(scene, writer, ['SET b 2']);
+    const lines = ['GET b', 'GET a', 'PING', 'INCR a', 'GET a', 'MULTI', 'INCR a', 'EXEC', 'GET a'];
+    sendLines(scene, reader, lines);
+    scene.cluster.advance(3000);
+    const replies = repliesTo(reader, lines);
+    expect([0, 1, 3, 4, 8].map((i) => replies[i])).toEqual(['2', '1', 2, '2', '3']);
+  });
+
+  it('is repeated after a failover, before the write that waits behind it', () => {
+    const { scene, reader } = withSlowReplica();
+    scene.cluster.nodes[1].disk.intercept = undefined;
+    const primary = scene.cluster.nodes[leaderOf(scene)];
+    primary.pause();
+    const lines = ['GET a', 'INCR a', 'GET a'];
+    sendLines(scene, reader, lines);
+    primary.kill();
+    heal(scene);
+    expect(repliesTo(reader, lines)).toEqual(['1', 2, '2']);
+  });
+});
