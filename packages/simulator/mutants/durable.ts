@@ -126,7 +126,7 @@ const ROWS: readonly Row[] = [
       {
         file: REPLIES,
         find: 'if (!this.showsData(command)) return;',
-        replace: 'if (!this.showsData(command) || command.flags & CommandFlag.readonly) return;',
+        replace: 'if (!this.showsData(command) || !keys.isWrite) return;',
       },
     ],
     options: runs('link-cut', 'lost-primary'),

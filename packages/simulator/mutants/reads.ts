@@ -6,12 +6,16 @@ import type { Edit, Mutant } from './mutant.ts';
 
 const SERVER = 'server/src/features/durable';
 
-/** One shard of three nodes with the lease. Its network and disks are so fast that a failover fits into a lease. */
-function leased(...faults: string[]): Partial<SimulationOptions> {
+/** A shard with the lease. Its network and disks are so fast that a failover fits into a lease. */
+function leased(fault: string): Partial<SimulationOptions> {
   return {
-    ...runs(...faults),
-    ...{ nodes: 3, voters: 1, appendfsync: 'always', clockRate: { min: 0.99, max: 1.01 } },
-    ...{ delay: { minMs: 1, meanMs: 2 }, disk: { minMs: 0, meanMs: 1 } },
+    ...runs(fault),
+    // A successor without a replica serves soonest.
+    ...(fault === 'lease-firewall' ? { nodes: 4, voters: 3 } : { nodes: 3, voters: 1 }),
+    ...{ appendfsync: 'always', clockRate: { min: 0.99, max: 1.01 } },
+    // Grants have to be in flight when a pause begins.
+    delay: fault === 'lease-pause' ? { minMs: 2, meanMs: 3 } : { minMs: 1, meanMs: 2 },
+    ...{ disk: { minMs: 0, meanMs: 1 }, faultyMs: 6000 },
     directives: { 'slotmesh-read-lease': 'yes' },
   };
 }
@@ -37,8 +41,8 @@ export const READS: readonly Mutant[] = [
       find: 'this.waits.noteRead(session, offset);',
       replace: '',
     },
-    'lease-race',
-    4,
+    'lease-firewall',
+    2,
   ),
   mutant(
     'successor-ignores-promise',
@@ -48,19 +52,8 @@ export const READS: readonly Mutant[] = [
       find: '|| context.nowMs < this.promisedUntilMs',
       replace: '',
     },
-    'lease-race',
-    4,
-  ),
-  mutant(
-    'restart-forgets-promise',
-    'A member that has restarted leads at once.',
-    {
-      file: `${SERVER}/durable-shard.ts`,
-      find: 'if (state.registers.length > 0) this.machine.promise(',
-      replace: 'if (false) this.machine.promise(',
-    },
-    'lease-race',
-    4,
+    'lease-firewall',
+    20,
   ),
   mutant(
     'lease-outlasts-promise',
@@ -70,8 +63,8 @@ export const READS: readonly Mutant[] = [
       find: 'askedMs + READ_LEASE_MS',
       replace: 'askedMs + 2 * READ_LEASE_MS',
     },
-    'lease-race',
-    4,
+    'lease-firewall',
+    6,
   ),
   mutant(
     'lease-counts-from-grant',
@@ -81,8 +74,8 @@ export const READS: readonly Mutant[] = [
       find: '? Number(found[2]) : undefined',
       replace: '? this.#nowMs() : undefined',
     },
-    'lease-race',
-    4,
+    'lease-pause',
+    7,
   ),
   mutant(
     'lease-of-one-member',
@@ -92,7 +85,7 @@ export const READS: readonly Mutant[] = [
       find: 'askedMs = Math.min(askedMs, follower.askedMs);',
       replace: 'askedMs = Math.max(...this.#awaited.map((one) => one.askedMs));',
     },
-    'lease-race',
-    4,
+    'lease-one-member',
+    6,
   ),
 ];

@@ -12,7 +12,7 @@ import { CACHE_FAULTS, cacheDirectives } from './cache.ts';
 import { DURABLE_FAULTS, MOVE_AMBUSH } from './faults.ts';
 import { HARDWARE_FAULTS } from './hardware.ts';
 import { DURABLE_INVARIANTS } from './invariants.ts';
-import { LEASE_RACE, LEASE_SPREAD_MAX, READ_LEASE } from './lease-race.ts';
+import { LEASE_RACES, LEASE_SPREAD_MAX, READ_LEASE } from './lease-race.ts';
 import { MOVE_SLOTS } from './moves.ts';
 import { DURABLE_OPERATORS } from './operators.ts';
 import { REFUSALS } from './refusals.ts';
@@ -56,7 +56,7 @@ export function withDurableRows(registry: Registry): Registry {
       ...REFUSALS,
       ...HARDWARE_FAULTS,
       MOVE_AMBUSH,
-      LEASE_RACE,
+      ...LEASE_RACES,
       VOLUME,
       CLONES,
       ...LASTING_FAULTS,
@@ -113,7 +113,7 @@ export function forDurable(
     ...(!given.cache && draw('clones').chance(0.15) ? [CLONES] : []),
     ...(isLasting ? some('lasting faults', LASTING_FAULTS, 1, 3) : []),
     ...(given.cache ? CACHE_FAULTS : []),
-    ...(hasLease && !isLasting ? [LEASE_RACE] : []),
+    ...(hasLease && !isLasting ? some('lease races', LEASE_RACES, 1, 2) : []),
   ];
   const others = operators
     .map(({ name }) => name)

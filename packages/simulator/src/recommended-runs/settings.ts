@@ -3,7 +3,7 @@
 import { CACHE_FAULTS } from '../durable-writes/cache.ts';
 import { DURABLE_FAULTS, shardFault, someOf } from '../durable-writes/faults.ts';
 import { HARDWARE_FAULTS } from '../durable-writes/hardware.ts';
-import { LEASE_RACE, READ_LEASE } from '../durable-writes/lease-race.ts';
+import { LEASE_RACES, READ_LEASE } from '../durable-writes/lease-race.ts';
 import { REFUSALS } from '../durable-writes/refusals.ts';
 import { type Fault, namesOf } from '../faults/fault.ts';
 import { joinFault, withJoinRows } from '../join-runs/settings.ts';
@@ -35,7 +35,7 @@ export function withRecommendedRows(registry: Registry, options?: SimulationOpti
   const own = options ? faultsOfPreset(options.cache) : [...CACHE_FAULTS, REWRITE];
   return {
     ...tables,
-    faults: [...tables.faults, ...SHARD_FAULTS, PROXY_LINKS, LEASE_RACE, ...own],
+    faults: [...tables.faults, ...SHARD_FAULTS, PROXY_LINKS, ...LEASE_RACES, ...own],
   };
 }
 
@@ -85,7 +85,7 @@ export function forRecommended(
     ...some('shard faults', SHARD_FAULTS, 1, 3),
     ...some('preset faults', faultsOfPreset(cache), 0, 2),
     ...some('proxy faults', [PROXY_LINKS], 0, 1),
-    ...(hasLease ? [LEASE_RACE] : []),
+    ...(hasLease ? some('lease races', LEASE_RACES, 1, 2) : []),
   ];
   const dice = draw('cluster');
   const meanMs = dice.logarithmic(0.3, 8);
