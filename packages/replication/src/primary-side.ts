@@ -20,6 +20,8 @@ import { NOT_SYNCED } from './synced-offset.ts';
 import { argumentText, errorReply, parseInteger } from './text.ts';
 
 const GETACK = latin1Bytes('*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n');
+/** Saves an acknowledgement per write and replica. Other servers ignore the value, and answer at once. */
+const GETACK_SYNCED = latin1Bytes('*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\nS\r\n');
 const NEWLINE = latin1Bytes('\n');
 
 type CommandInput = Extract<ReplicationInput, { kind: 'command' }>;
@@ -43,6 +45,8 @@ export class PrimarySide {
   isPaused = false;
   /** The next batch sends REPLCONF GETACK. */
   wantsAcks = false;
+  /** Only writes wait for it. */
+  isForWrites = false;
   /** The end of the last one in this node's own stream. */
   markOffset = 0;
   readonly #context: Context;
@@ -277,10 +281,11 @@ export class PrimarySide {
   /** A member that is away reads its marks when it is back. */
   #mark(): void {
     const { history, isPrimary, membership } = this.#context;
+    const mark = this.wantsAcks && this.isForWrites ? GETACK_SYNCED : GETACK;
     this.wantsAcks = false;
     if (!isPrimary || (this.table.attached.length === 0 && membership === null)) return;
     const request = membership?.takeLeaseRequest?.() ?? null;
-    history.appendKeepalive(request ? encodeCommand(['REPLCONF', 'GETACK', request]) : GETACK);
+    history.appendKeepalive(request ? encodeCommand(['REPLCONF', 'GETACK', request]) : mark);
     this.markOffset = history.offset;
   }
 

@@ -404,8 +404,9 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#side.wantsAcks && !this.#side.isPaused;
   }
 
-  /** Sends REPLCONF GETACK with the next batch. */
-  requestAcks(): void {
+  /** Sends REPLCONF GETACK with the next batch. `isForWrite`: a member may answer only when it has synced. */
+  requestAcks(isForWrite = false): void {
+    this.#side.isForWrites = isForWrite && (this.#side.isForWrites || !this.#side.wantsAcks);
     this.#side.wantsAcks = true;
   }
 

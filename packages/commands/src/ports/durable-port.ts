@@ -38,8 +38,8 @@ export interface DurablePort {
   readonly readableOffset?: number;
   /** A client has read keys that were last written at this offset. Without this method, a read waits like a write. @internal */
   noteRead?(session: Session, offset: number): void;
-  /** At a replica: the stream has a `REPLCONF GETACK`, which is acknowledged next. @internal */
-  noteMark?(args: Arguments): void;
+  /** At a replica: the stream has a `REPLCONF GETACK`. Returns whether its acknowledgement may wait for the next fsync. @internal */
+  noteMark?(args: Arguments): boolean;
   /** It serves no client, and its copy may yet be compared with others, so it must not evict. @internal */
   readonly keepsKeys?: boolean;
   /** It has just become the primary, and its replies wait for `min-replicas-to-write` members, so writes need no refusal. @internal */

@@ -158,8 +158,8 @@ export interface ReplicationPort {
 
   // ---- orders ----------------------------------------------------------------------------------------------------
 
-  /** Sends REPLCONF GETACK to all replicas soon, because a client waits for their offsets. */
-  requestAcks(): void;
+  /** Sends REPLCONF GETACK to all replicas soon, because a client waits for their offsets. `isForWrite`: with durable writes, only the offset on their disks counts. */
+  requestAcks(isForWrite?: boolean): void;
   /** REPLICAOF. The role changes within the call. Returns `already` if that is the current primary. */
   follow(host: string, port: number): 'started' | 'already';
   /** REPLICAOF NO ONE. */

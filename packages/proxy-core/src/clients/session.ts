@@ -276,8 +276,15 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
       this.#isStopped = true;
       this.#settle();
     } else {
-      this.#decoder.push(chunk);
-      this.#readCommands();
+      const { turn } = this.proxy;
+      turn.noteInput(this.id);
+      const endsTurn = this.caller.unanswered === 0 && turn.beginInput();
+      try {
+        this.#decoder.push(chunk);
+        this.#readCommands();
+      } finally {
+        if (endsTurn) turn.endInput();
+      }
     }
   }
 

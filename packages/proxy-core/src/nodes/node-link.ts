@@ -256,6 +256,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     if (!this.#isOpening) this.#release();
     const replies = this.#replies;
     replies.push(chunk);
+    const { turn } = this.#host;
+    const endsTurn = this.waiting === 1 && turn.beginInput();
     try {
       while (replies.next()) {
         if (replies.parts !== null) {
@@ -277,6 +279,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.#fail(error.message);
+    } finally {
+      if (endsTurn) turn.endInput();
     }
   }
 

@@ -509,8 +509,8 @@ export class NodeReplication implements ReplicationPort, Stage {
     return portFacts(facts, { inputBytes, outputBytes, isMakingSnapshot, storedBytes });
   }
 
-  requestAcks(): void {
-    this.#machine.requestAcks();
+  requestAcks(isForWrite?: boolean): void {
+    this.#machine.requestAcks(isForWrite);
     this.#schedule();
   }
 

@@ -102,8 +102,8 @@ export const syncCommand: typeof psyncCommand = psyncCommand;
 export function replconfCommand(context: CommandContext, args: Arguments): void {
   if (!context.session.isPrimaryLink) handOver(context, args);
   else if (args.count > 1 && isWord(args, 1, 'GETACK')) {
-    context.server.ports.cluster?.durable?.noteMark?.(args);
-    context.server.replication?.acknowledge();
+    const mayWait = context.server.ports.cluster?.durable?.noteMark?.(args) ?? false;
+    if (!mayWait) context.server.replication?.acknowledge();
   }
 }
 

@@ -60,7 +60,7 @@ export class DurableReplies {
   /** The session's reply waits for the first byte behind the stream, which the next mark covers. */
   awaitMembers(session: Session): void {
     session.awaitedOffset = this.#replication.offset + 1;
-    this.#replication.requestAcks();
+    this.#replication.requestAcks(true);
   }
 
   /** The error for a command on data while the shard is down; otherwise null. */

@@ -292,8 +292,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     this.reads.noteRead(session);
   }
 
-  noteMark(args: Arguments): void {
-    this.#protocol.noteMark(args);
+  noteMark(args: Arguments): boolean {
+    return this.#protocol.noteMark(args);
   }
 
   /** Hot path in the mode. */

@@ -3,8 +3,9 @@
 //   REPLCONF durable <shard>/<term>/<data id>            in the handshake. Only the leader of that shard accepts it, and only with that
 //                                                        term or a later one. So a replica never discards data for older ones.
 //   REPLCONF ACK ... MEMBER <data id>/<term>/<offset>    what the replica acknowledges as a member.
+//   REPLCONF GETACK S                                    a mark for which only writes wait, so only a synced offset matters.
 //   REPLCONF GETACK <data id>/<time>                     a mark that asks for a read lease: see read-lease.ts.
-//   REPLCONF ACK ... LEASE <data id>/<time> MEMBER ...   the replica grants it. Releases up to 0.6.0 ignore both values.
+//   REPLCONF ACK ... LEASE <data id>/<time> MEMBER ...   the replica grants it. Releases up to 0.6.0 ignore these values.
 
 import type { Session } from '@slotmesh/commands';
 import type { Durability, DurabilityInput } from '@slotmesh/durability';
@@ -87,10 +88,11 @@ export class ReplicaProtocol implements Membership {
     return prefix === '' || claimed < 0 ? null : `${prefix}/${claimed}`;
   }
 
-  /** The stream has a mark. */
-  noteMark(args: Arguments): void {
-    const asksForLease = args.count === 3 && args.ends[2] - args.starts[2] > 1;
-    if (asksForLease) this.#owner.lease.grant(argumentText(args, 2));
+  /** The stream has a mark. Returns whether the acknowledgement of the next fsync is enough. */
+  noteMark(args: Arguments): boolean {
+    if (args.count !== 3) return false;
+    if (args.ends[2] - args.starts[2] > 1) this.#owner.lease.grant(argumentText(args, 2));
+    return isWord(args, 2, 'S') && this.#identity.acknowledges === 'synced';
   }
 
   takeLeaseGrant(): string | null {
