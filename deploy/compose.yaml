@@ -36,6 +36,7 @@ x-node: &node
     --slotmesh-memory-limit ${SLOTMESH_MEMORY:-0 --maxmemory 1gb} ${SLOTMESH_MEMORY:+--slotmesh-preset store}}
     ${SLOTMESH_PRESET:+--slotmesh-memory-limit ${SLOTMESH_MEMORY:-1792mb}}
     --slotmesh-secret-file /run/secrets/bus --cluster-sync-users yes
+    ${SLOTMESH_READ_LEASE:+--slotmesh-read-lease} ${SLOTMESH_READ_LEASE:-}
     ${SLOTMESH_MAXMEMORY:+--slotmesh-memory-limit 0 --repl-backlog-size 64mb --maxmemory} ${SLOTMESH_MAXMEMORY:-}
   working_dir: /var/lib/slotmesh
   secrets: [bus]

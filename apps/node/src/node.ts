@@ -15,7 +15,8 @@ import { HttpPort } from './host/http-port.ts';
 import { NodeHost } from './host/node-host.ts';
 import { prepareRestPort, type RestPort } from './host/rest-port.ts';
 import { banner } from './process/banner.ts';
-import { noteWork } from './process/engine.ts';
+import { isTuned, noteWork } from './process/engine.ts';
+import { REHEARSE_AFTER_COMMANDS, rehearse } from './process/rehearsal.ts';
 import { VERSION } from './process/version.ts';
 
 /** The options of a shutdown. */
@@ -196,9 +197,14 @@ export class Node {
     const { heartbeat, processor, keyspace } = this.#server;
     const hasData = (): boolean =>
       processor.availability.isLoading || keyspace.databases.some(({ size }) => size > 0);
-    heartbeat.add('tuning the compiler', () =>
-      noteWork(processor.stats.commandsProcessed, hasData),
-    );
+    let mayRehearse = isTuned();
+    heartbeat.add('tuning the compiler', () => {
+      const { commandsProcessed } = processor.stats;
+      noteWork(commandsProcessed, hasData);
+      if (!mayRehearse || commandsProcessed < REHEARSE_AFTER_COMMANDS) return;
+      mayRehearse = false;
+      rehearse((step) => this.#server.guard.run('rehearsing commands', step));
+    });
     this.#announceReady();
   }
 

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { quickOutput } from '../../../scripts/testing/quick-output.ts';
 import { run } from '../bench/embedded.bench.ts';
+import { run as runRecommended } from '../bench/recommended.bench.ts';
 import { run as runRest } from '../bench/rest.bench.ts';
 
 it('the benchmark of HTTP prints a row per load', async () => {
@@ -14,5 +15,12 @@ describeWithNewerServers('the benchmark of open', () => {
   it('prints a row per command and step', async () => {
     const row = /^(SET|GET|import|first reply) +\d/gm;
     expect((await quickOutput(run)).match(row)).toHaveLength(4);
+  });
+}, [VALKEY_9]);
+
+describeWithNewerServers('the benchmark of the recommended setups', () => {
+  it('prints a row per load, and the pause of a crash', async () => {
+    const output = await quickOutput((options) => runRecommended({ ...options, only: ['cache'] }));
+    expect(output.match(/^cache +\S.* \d+/gm)).toHaveLength(8);
   });
 }, [VALKEY_9]);

@@ -15,6 +15,8 @@ replicas: 2
 singleShard: true
 # No failover or crash loses an acknowledged write. It needs three nodes, and is fixed at the installation.
 durable: true
+# Reads need no round trip to the replicas. A paused virtual machine may then answer stale reads for up to 100 ms.
+readLease: false
 # A primary that is silent for this long is replaced.
 nodeTimeoutMs: 3000
 # Default with a preset: what fits into the memory limit. Otherwise give nodes.resources 1.5 times this, plus 256 MiB.

@@ -49,7 +49,12 @@ const STAGES = [EMPTY_NODE_FLAGS, COMPILER_FLAGS];
 let nextStage = 0;
 
 /** Stays like this in a program that only imports a node: V8's flags belong to that program. */
-let setFlags: (flags: readonly string[]) => void = () => undefined;
+let setFlags: ((flags: readonly string[]) => void) | null = null;
+
+/** Whether the process is a node and nothing else. */
+export function isTuned(): boolean {
+  return setFlags !== null;
+}
 
 /** Loads the program and sets the flags. Skips flags that this V8 does not have: the server is correct with the defaults too. */
 export async function loadTuned<Program>(load: () => Promise<Program>): Promise<Program> {
@@ -69,7 +74,10 @@ export async function loadTuned<Program>(load: () => Promise<Program>): Promise<
 /** To be called regularly with the number of commands that the node has run. */
 export function noteWork(commands: number, hasData: () => boolean): void {
   const stage = Number(commands >= BUSY_COMMANDS || hasData());
-  while (nextStage <= stage) setFlags(STAGES[nextStage++]);
+  while (nextStage <= stage) {
+    setFlags?.(STAGES[nextStage]);
+    nextStage++;
+  }
 }
 
 /** The help text of V8, which names each flag at the start of a line. Empty if it is unavailable. */

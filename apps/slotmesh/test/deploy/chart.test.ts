@@ -99,6 +99,7 @@ it.each([
     `${RELEASED},maxmemory=4gb,durable=false`,
     'maxmemory 4gb,repl-backlog-size 64mb,appendfsync everysec,slotmesh-durable no',
   ],
+  ['preset=store,readLease=true', 'slotmesh-read-lease yes'],
   ['preset=store,maxmemory=64mb,shards=3', 'repl-backlog-size 4mb,cluster-databases 16'],
   [`preset=cache,${memory('1Gi')}`, 'maxmemory 512mb,appendonly no,maxmemory-policy allkeys-lru'],
 ])('with %s, a node has %s', (values, lines) => {
@@ -129,6 +130,7 @@ it.each([
 
 it.each([
   ['SLOTMESH_PRESET=store', 'maxmemory 1gb,min-replicas-to-write 1'],
+  ['SLOTMESH_PRESET=store SLOTMESH_READ_LEASE=yes', 'slotmesh-read-lease yes'],
   ['SLOTMESH_MEMORY=1gb', 'maxmemory 512mb,min-replicas-to-write 1'],
   ['SLOTMESH_PRESET=cache SLOTMESH_MEMORY=1gb', 'maxmemory 512mb,appendonly no'],
 ])('with %s, a node of Compose has %s', (variables, lines) => {

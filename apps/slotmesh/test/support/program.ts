@@ -7,7 +7,7 @@ const BIN = fileURLToPath(new URL('../../bin/slotmesh', import.meta.url));
 
 interface Place {
   readonly directory: string;
-  readonly bin: string;
+  readonly bin?: string;
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -16,8 +16,11 @@ const started: Program[] = [];
 export class Program extends WatchedProcess {
   /** Starts `slotmesh` in a folder: that of the checkout, unless `bin` names another. */
   constructor(place: string | Place, ...args: readonly string[]) {
-    const { directory, bin, env }: Place =
-      typeof place === 'string' ? { directory: place, bin: BIN } : place;
+    const {
+      directory,
+      bin = BIN,
+      env,
+    }: Place = typeof place === 'string' ? { directory: place } : place;
     super([process.execPath, bin, ...args], {
       cwd: directory,
       env: { ...(env ?? process.env), INIT_CWD: directory },

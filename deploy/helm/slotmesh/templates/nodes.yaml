@@ -21,6 +21,9 @@ appendfsync: everysec
 slotmesh-durable: true
 appendfsync: always
 {{- end }}
+{{- if .Values.readLease }}
+slotmesh-read-lease: true
+{{- end }}
 {{- with include "slotmesh.maxmemory" . }}
 maxmemory: {{ quote . }}
 {{- end }}

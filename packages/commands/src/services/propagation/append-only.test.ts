@@ -172,13 +172,21 @@ describe('the position that a reply depends on', () => {
     expect(awaited(server, 'GET other', 'PING', 'INFO', 'CONFIG GET save', 'PUBLISH c m')).toBe(0);
   });
 
+  test('of a script or a transaction is that of the keys that it has read', () => {
+    const server = appending();
+    for (const key of ['a', 'b', 'c']) awaited(server, `SET ${key} 1`);
+    expect(awaited(server, 'EVAL_RO return(1) 1 c')).toBe(0);
+    expect(awaited(server, "EVAL return(redis.call('GET','b')) 1 c")).toBe(2);
+    expect(awaited(server, 'MULTI', 'GET b', 'GET a', 'EXEC')).toBe(2);
+  });
+
   test.each([
     'KEYS *',
     'SCAN 0',
     'DBSIZE',
     'RANDOMKEY',
     'SORT_RO l BY *',
-    'EVAL_RO return 0',
+    "EVAL_RO return(redis.call('DBSIZE')) 0",
     'FUNCTION LIST',
   ])('%s depends on all writes', (line) => {
     const server = appending();

@@ -1,0 +1,80 @@
+// Three real nodes and a proxy, started as docs/which-setup.md says: a preset, `--join`, a password and a secret.
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
+import { freePorts } from './free-ports.ts';
+import { Program } from './program.ts';
+
+export const PASSWORD = 'the-password';
+const PATIENTLY = { timeoutMs: 120_000 };
+
+export async function logIn(port: number): Promise<RespConnection> {
+  const connection = await RespConnection.open(port);
+  await connection.call('AUTH', PASSWORD).catch((error) => {
+    connection.close();
+    throw error;
+  });
+  return connection;
+}
+
+export async function askAt(port: number, ...words: string[]): Promise<string> {
+  const connection = await logIn(port);
+  return connection.text(...words).finally(() => connection.close());
+}
+
+export class RecommendedSetup {
+  readonly nodes: Program[] = [];
+  ports: number[] = [];
+  proxyPort = 0;
+  readonly #directory: string;
+  readonly #flags: readonly string[];
+
+  constructor(directory: string, preset: string, ...flags: string[]) {
+    this.#directory = directory;
+    this.#flags = ['--preset', preset, ...flags];
+  }
+
+  get #addresses(): string {
+    return this.ports.map((port) => `127.0.0.1:${port}`).join();
+  }
+
+  /** `endAll` of program.ts ends the processes. */
+  async start(): Promise<void> {
+    const directory = this.#directory;
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, 'password'), PASSWORD, { mode: 0o600 });
+    writeFileSync(join(directory, 'secret'), 's'.repeat(64), { mode: 0o600 });
+    [this.proxyPort, ...this.ports] = await freePorts(4);
+    for (const i of this.ports.keys()) this.startNode(i);
+    await this.leader();
+    const line = `proxy --cluster ${this.#addresses} --bind 127.0.0.1 --port ${this.proxyPort} --pass-login yes`;
+    const env = { ...process.env, REDISCLI_AUTH: PASSWORD };
+    new Program({ directory, env }, ...line.split(' '));
+    await eventually('the proxy serves', () => askAt(this.proxyPort, 'SET', 'a', '1'), PATIENTLY);
+  }
+
+  startNode(i: number): void {
+    const directory = this.#directory;
+    mkdirSync(join(directory, `data-${i}`), { recursive: true });
+    const line = `--join ${this.#addresses} --dir data-${i} --pass-file password --memory-limit 1gb --bind 127.0.0.1 --port ${this.ports[i]}`;
+    const secret = ['--slotmesh-secret-file', join(directory, 'secret')];
+    this.nodes[i] = new Program(directory, ...line.split(' '), ...secret, ...this.#flags);
+  }
+
+  /** The index of the primary, once it leads with all of these nodes and no other. */
+  leader(members: readonly number[] = [0, 1, 2]): Promise<number> {
+    const wanted = new RegExp(
+      `durable_mode:on.*durable_role:leader.*durable_member_count:${members.length}.*durable_stall:none`,
+      's',
+    );
+    const check = async (i: number): Promise<number> => {
+      const status = await askAt(this.ports[i], 'INFO', 'slotmesh');
+      if (!wanted.test(status)) throw new Error(status);
+      await askAt(this.ports[i], 'MGET', 'a', 'b');
+      return i;
+    };
+    return eventually('a primary leads', () => Promise.any(members.map(check)), PATIENTLY);
+  }
+}
