@@ -4,7 +4,12 @@
 import { join } from 'node:path';
 import { createClient } from 'redis';
 import { benchmark, keyName } from '../../../scripts/bench/loads.ts';
-import { median, takeTurns } from '../../../scripts/bench/rounds.ts';
+import {
+  median,
+  type RoundOptions,
+  type Rounds,
+  takeTurns,
+} from '../../../scripts/bench/rounds.ts';
 import { type BenchOptions, type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { until } from '../../../scripts/testing/eventually.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
@@ -17,15 +22,15 @@ const KEYS = 50_000;
 const CACHED_KEYS = 5000;
 const GET = ['GET', 'key:__rand_int__'];
 const SET = ['SET', 'key:__rand_int__', 'v'.repeat(200)];
-const KILLS = 5;
+const KILLS = 3;
 
 /** `requests` last about a second. */
 const LOADS = [
-  { what: 'SET/s, 50 clients', words: SET, connections: 50, requests: 15_000, lease: 'no' },
-  { what: 'SET/s, one client', words: SET, connections: 1, requests: 1000, lease: 'no' },
+  { what: 'SET/s, 50 clients', words: SET, connections: 50, requests: 10_000, lease: 'no' },
+  { what: 'SET/s, one client', words: SET, connections: 1, requests: 700, lease: 'no' },
   { what: 'GET/s, 50 clients', words: GET, connections: 50, requests: 30_000, lease: 'no' },
   { what: 'the same with the lease', words: GET, connections: 50, requests: 30_000, lease: 'yes' },
-  { what: 'GET/s, one client', words: GET, connections: 1, requests: 4000, lease: 'no' },
+  { what: 'GET/s, one client', words: GET, connections: 1, requests: 2000, lease: 'no' },
   { what: 'the same with the lease', words: GET, connections: 1, requests: 8000, lease: 'yes' },
 ];
 
@@ -50,7 +55,14 @@ export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
 }
 
 async function startValkey(peers: ServerProcess[], hasFile: boolean): Promise<void> {
-  const flags = ['--repl-diskless-sync-delay', '0', '--masterauth', PASSWORD];
+  const flags = [
+    '--cluster-enabled',
+    'no',
+    '--repl-diskless-sync-delay',
+    '0',
+    '--masterauth',
+    PASSWORD,
+  ];
   if (hasFile) flags.push('--appendonly', 'yes', '--appendfsync', 'always');
   for (let i = 0; i < 3; i++) peers.push(await ServerProcess.start(VALKEY_9, flags));
   const [primary, ...replicas] = peers;
@@ -70,24 +82,30 @@ async function measure(
 ): Promise<TableRow[]> {
   const rows: TableRow[] = [];
   const ports = [setup.proxyPort, peerPort];
-  const turns = { rounds: 5, warmUpRounds: 3, quick };
+  const turns = { rounds: 3, warmUpRounds: 1, quick };
   const setLease = (word: string): Promise<unknown> =>
     Promise.all(
       setup.ports.map((port) => askAt(port, 'CONFIG', 'SET', 'slotmesh-read-lease', word)),
     );
+  const flags = ['-a', PASSWORD];
+  for (const port of quick ? [] : ports) {
+    for (const words of [SET, GET]) {
+      await benchmark(
+        { pid: process.pid, port },
+        { words, keys: KEYS, requests: 100_000, pipeline: 8, flags },
+      );
+    }
+  }
   for (const { what, lease, requests, ...load } of LOADS) {
     await setLease(lease);
     const sized = { ...load, requests: quick ? 100 : requests, keys: KEYS, pipeline: 1 };
     const rates = await takeTurns(ports, turns, async (port) => {
-      const flags = ['-a', PASSWORD];
       return (await benchmark({ pid: process.pid, port }, { ...sized, flags })).perSecond;
     });
     rows.push({ what, ...rates.cells('slotmesh', VALKEY_9.name, 0) });
   }
   await setLease('no');
-  const cached = await takeTurns(ports, turns, (port) =>
-    skewedReadsPerSecond(port, port === setup.proxyPort, quick ? 100 : 30_000),
-  );
+  const cached = await compareClients(ports, turns, quick ? 100 : 10_000);
   rows.push({
     what: 'skewed GET/s of node-redis; ours with its cache',
     ...cached.cells('slotmesh', VALKEY_9.name, 0),
@@ -103,24 +121,28 @@ async function measure(
   return rows;
 }
 
-/** A new client reads one key after the other, and every hundredth command is a write. */
-async function skewedReadsPerSecond(
-  port: number,
-  hasCache: boolean,
+/** Only the client of the first port has a cache. Each reads one key after the other, and every hundredth command is a write. */
+async function compareClients(
+  ports: readonly number[],
+  turns: RoundOptions,
   count: number,
-): Promise<number> {
-  const options = { socket: { host: '127.0.0.1', port }, password: PASSWORD, RESP: 3 } as const;
-  const client = createClient({ ...options, ...(hasCache && { clientSideCache: {} }) });
-  await client.connect();
+): Promise<Rounds> {
+  const clients = ports.map((port, i) => {
+    const options = { socket: { host: '127.0.0.1', port }, password: PASSWORD, RESP: 3 } as const;
+    return createClient({ ...options, ...(i === 0 && { clientSideCache: {} }) });
+  });
   try {
-    const startMs = performance.now();
-    for (let i = 0; i < count; i++) {
-      const key = keyName(Math.floor(CACHED_KEYS * Math.random() ** 3));
-      await (i % 100 === 99 ? client.set(key, SET[2]) : client.get(key));
-    }
-    return (1000 * count) / (performance.now() - startMs);
+    for (const client of clients) await client.connect();
+    return await takeTurns(clients, turns, async (client) => {
+      const startMs = performance.now();
+      for (let i = 0; i < count; i++) {
+        const key = keyName(Math.floor(CACHED_KEYS * Math.random() ** 3));
+        await (i % 100 === 99 ? client.set(key, SET[2]) : client.get(key));
+      }
+      return (1000 * count) / (performance.now() - startMs);
+    });
   } finally {
-    client.destroy();
+    for (const client of clients) if (client.isOpen) client.destroy();
   }
 }
 

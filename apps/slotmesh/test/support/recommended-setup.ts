@@ -1,5 +1,6 @@
 // Three real nodes and a proxy, started as docs/which-setup.md says: a preset, `--join`, a password and a secret.
 
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
@@ -8,7 +9,7 @@ import { freePorts } from './free-ports.ts';
 import { Program } from './program.ts';
 
 export const PASSWORD = 'the-password';
-const PATIENTLY = { timeoutMs: 120_000 };
+const PATIENTLY = { timeoutMs: 60_000 };
 
 export async function logIn(port: number): Promise<RespConnection> {
   const connection = await RespConnection.open(port);
@@ -45,7 +46,7 @@ export class RecommendedSetup {
     const directory = this.#directory;
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, 'password'), PASSWORD, { mode: 0o600 });
-    writeFileSync(join(directory, 'secret'), 's'.repeat(64), { mode: 0o600 });
+    writeFileSync(join(directory, 'secret'), randomBytes(32).toString('hex'), { mode: 0o600 });
     [this.proxyPort, ...this.ports] = await freePorts(4);
     for (const i of this.ports.keys()) this.startNode(i);
     await this.leader();
