@@ -4,7 +4,8 @@
 // sorted sets and streams would meet hundreds of functions without code, and would discard the optimized code of the hot path. All clients
 // would wait for that at once. The rehearsal spreads that work over a second, and shares no state with the server.
 
-import { CommandProcessor, type Ports, Session } from '@slotmesh/commands';
+import { Session } from '@slotmesh/commands';
+import { CommandProcessor, type Ports } from '@slotmesh/commands/internal';
 import { MemoryKeyspace } from '@slotmesh/keyspace';
 import { CommandDecoder, encodeCommand, ReplyWriter } from '@slotmesh/resp';
 

@@ -105,6 +105,17 @@ async function expectMessages(
   for (const { socket } of direct) socket.destroy();
 }
 
+/** A new primary asks for a read lease, and has one only if no member is old. */
+async function expectLease(primary: ServerProcess, areAllNew: boolean): Promise<void> {
+  await primary.call('CONFIG', 'SET', 'slotmesh-read-lease', 'yes');
+  const hasUsedLease = async (): Promise<boolean> => {
+    for (let i = 0; i < 20; i++) expect(await primary.call('GET', 'missing')).toBeNull();
+    return !(await primary.text('INFO', 'slotmesh')).includes('durable_leased_replies:0');
+  };
+  if (areAllNew) await until('a read uses the lease', hasUsedLease, PATIENTLY);
+  else expect(await hasUsedLease()).toBe(false);
+}
+
 function testMixes(): void {
   const folder = useFolder();
   const fleet = new Fleet();
@@ -144,6 +155,8 @@ function testMixes(): void {
       const victim = servers[index];
       expect(await primaryOfWhole(servers)).toBe(victim);
       await expectMessages(servers, victim, subscribers);
+      const areAllNew = kinds.every((kind) => kind.args !== oldNode);
+      if (kinds[index].args !== oldNode) await expectLease(victim, areAllNew);
       for (const [i, one] of servers.entries())
         await one.call('CONFIG', 'SET', 'cluster-replica-no-failover', i === heir ? 'no' : 'yes');
       await moreWrites();

@@ -8,9 +8,9 @@ const LEASE = { 'slotmesh-read-lease': 'yes' };
 const READ_KEY = "return(redis.call('GET',KEYS[1]))";
 
 /** One shard. Node 0 leads. */
-function shard(directives = {}, replicas = 2) {
+function shard(directives = {}) {
   const options = { ...directives, 'slotmesh-single-shard': 'yes' };
-  const cluster = new DurableCluster({ primaries: 1, replicas, directives: options });
+  const cluster = new DurableCluster({ primaries: 1, directives: options });
   cluster.advance(1000);
   cluster.ask(0, 'MSET a old b old');
   return cluster;
@@ -213,6 +213,16 @@ describe('a read with the lease', () => {
       });
       expect(answeredMs).toBeLessThan(replacedMs);
     });
+  });
+
+  it('is outlasted by a node that restarts, because it may have granted one', () => {
+    const cluster = shard(ALWAYS);
+    cluster.kill(1);
+    cluster.nodes[1].start();
+    const { server } = cluster.nodes[1];
+    const startMs = server.clocks.clusterNow();
+    cluster.until(() => server.cluster !== null);
+    expect(server.cluster.durable.machine.promisedUntilMs).toBeGreaterThanOrEqual(startMs + 100);
   });
 
   it('closes the connection of a read that no member confirms', () => {
