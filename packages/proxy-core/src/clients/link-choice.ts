@@ -15,7 +15,8 @@ export function chooseLinks(
   const mayChoose = caller.unanswered === 0;
   if (!mayChoose && (!caller.isReading || rule?.kind === 'local')) return true;
   const { finder, hasDurableWrites } = proxy.cluster;
-  const isPassedOn = (rule === null || rule.kind === 'source') && !isInTransaction;
+  const isPlain = rule === null || rule.kind === 'source' || rule.kind === 'blocking';
+  const isPassedOn = isPlain && !isInTransaction;
   const isRead = isPassedOn && ((finder.command?.flags ?? 0) & CommandFlag.readonly) !== 0;
   if (mayChoose) caller.isReading = isRead && hasDurableWrites;
   return mayChoose || isRead;

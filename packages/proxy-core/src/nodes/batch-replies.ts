@@ -5,6 +5,8 @@ import { concatBytes, startsWith, utf8Bytes } from '../runtime/bytes.ts';
 
 const MINUS = 0x2d;
 const ABORTED = '-EXECABORT Transaction discarded because of: ';
+const DOWN_IN_SCRIPT = '-ERR Script attempted to execute a command while the cluster is down';
+const DOWN = utf8Bytes('-CLUSTERDOWN The cluster is down\r\n');
 
 /** Whether the request is a batch that begins with MULTI. */
 export function isTransaction({ replyCount, bytes, start }: RoutedRequest): boolean {
@@ -39,6 +41,11 @@ export function lacksReplicas(bytes: Uint8Array, start: number, isBatch: boolean
 /** The same, because the primary cannot write its files. */
 export function lacksDisk(bytes: Uint8Array, start: number, isBatch: boolean): boolean {
   return startsWith(bytes, isBatch ? `${ABORTED}MISCONF ` : '-MISCONF ', start);
+}
+
+/** The refusal that stands for a script's reply, if the script has met a cluster that is down. A node lets one without keys begin then. */
+export function refusalInScript(bytes: Uint8Array, start: number): Uint8Array | null {
+  return startsWith(bytes, DOWN_IN_SCRIPT, start) ? DOWN : null;
 }
 
 /** The cause in an error of EXEC that names one. Other errors stay as they are. */

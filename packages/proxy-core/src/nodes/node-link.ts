@@ -32,6 +32,7 @@ import {
   isTransaction,
   lacksDisk,
   lacksReplicas,
+  refusalInScript,
 } from './batch-replies.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
@@ -374,7 +375,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#isInScript = false;
     this.#requests.shift();
     if (firstError === null) {
-      this.#executed(nowMs, request, bytes, start + ARRAY_OF_ONE_BYTES, end);
+      const at = start + ARRAY_OF_ONE_BYTES;
+      const refusal = request.isRead ? refusalInScript(bytes, at) : null;
+      if (refusal === null) this.#executed(nowMs, request, bytes, at, end);
+      else this.#replied(nowMs, request, refusal, 0, refusal.length);
     } else if (this.#bareReply !== null) {
       this.#mayUseMulti = false;
       this.#ranBare(nowMs, request, this.#bareReply);

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { durableShard, heal, leaderOf, repliesTo, sendLines } from '../support/durable-shard.ts';
+import { VirtualProxy } from '../support/virtual-proxy.ts';
 
 const READ_KEY = "return(redis.call('GET',KEYS[1]))";
 
@@ -20,7 +21,7 @@ function withSlowReplica() {
 }
 
 describe('a read through the proxy', () => {
-  it.each(['GET a', 'MGET a c', 'HGETALL h', `EVAL_RO ${READ_KEY} 1 a`])(
+  it.each(['GET a', 'MGET a c', 'HGETALL h', 'XREAD STREAMS s 0', `EVAL_RO ${READ_KEY} 1 a`])(
     'is answered before the earlier write of another client: %s',
     (read) => {
       const { scene, writer, reader } = withSlowReplica();
@@ -52,4 +53,17 @@ describe('a read through the proxy', () => {
     heal(scene);
     expect(repliesTo(reader, lines)).toEqual(['1', 2, '2']);
   });
+});
+
+it('a read-only script without keys waits while the cluster is down', () => {
+  const scene = new VirtualProxy({}, { primaries: 1, replicas: 0 });
+  const { cluster } = scene;
+  const client = scene.connect();
+  expect(client.call('SET', 'a', '1')).toBe('OK');
+  cluster.call(0, 'CLUSTER', 'DELSLOTS', '100');
+  cluster.advance(200);
+  sendLines(scene, client, ["EVAL_RO return(redis.call('GET','a')) 0"]);
+  expect(client.received).toEqual([]);
+  cluster.call(0, 'CLUSTER', 'ADDSLOTS', '100');
+  expect(client.next()).toBe('1');
 });
