@@ -12,9 +12,13 @@ import { chosenRecord, chosenRecords, claimants, lossOf, machineOf, primaryOf } 
 
 /** A tool asks this often whether its order has had its effect. */
 const POLLS_MAX = 30;
+/** CLIENT PAUSE can hold an order back. An operator waits this long for its answer, which outlasts those pauses. */
+const ANSWER_MS_MAX = 2000;
+/** When a node has got an ACCEPT-LOSS that it has not answered. */
+const UNANSWERED = new WeakMap<SimNode, number>();
 
-function order(node: SimNode, word: 'ON' | 'OFF' | 'ACCEPT-LOSS'): string {
-  node.send([['CLUSTER', 'DURABLE', word]]);
+function order(node: SimNode, word: 'ON' | 'OFF' | 'ACCEPT-LOSS', answered?: () => void): string {
+  node.send([['CLUSTER', 'DURABLE', word]], answered);
   return `${node.index}: ${word}`;
 }
 
@@ -58,8 +62,9 @@ export function acceptLoss(world: RecordedWorld, record: ShardRecord, dice: Dice
   const loss = lossOf(world, record);
   if (loss === null) return null;
   const [node] = dice.sample(heirsOf(world, record), 1);
-  // An earlier order may not be saved yet.
+  // An earlier order may not have run or been saved yet. It would give up the writes that follow a second one.
   const isOrdered = world.upNodes().some((one) => {
+    if (world.nowMs - (UNANSWERED.get(one) ?? -ANSWER_MS_MAX) < ANSWER_MS_MAX) return true;
     return machineOf(one).liveRecords.some(({ lineage, generation }) => {
       return lineage === record.lineage && generation > record.generation;
     });
@@ -68,7 +73,9 @@ export function acceptLoss(world: RecordedWorld, record: ShardRecord, dice: Dice
   // The node may not know yet that its shard has given slots away.
   for (const one of [record, machineOf(node).record ?? record]) waive(world, one);
   waiveVanished(world, record);
-  world.note('loss', `of the ${loss}, slots ${record.slots}; ${order(node, 'ACCEPT-LOSS')}`);
+  UNANSWERED.set(node, world.nowMs);
+  const what = order(node, 'ACCEPT-LOSS', () => void UNANSWERED.delete(node));
+  world.note('loss', `of the ${loss}, slots ${record.slots}; ${what}`);
   return loss;
 }
 
