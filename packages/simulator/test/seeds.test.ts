@@ -70,7 +70,7 @@ const CACHES = tasksOf(3, {
   voters: 1,
   faults: ['short-memory', 'stale-survivor'],
 });
-const OVER_HTTP = tasksOf(4, {
+const OVER_HTTP = tasksOf(10, {
   judge: 'durable',
   http: true,
   faults: ['member-crash', 'lost-primary'],
