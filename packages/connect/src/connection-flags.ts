@@ -13,6 +13,7 @@ import {
 import { OptionError } from './errors.ts';
 import type { FlagValues } from './flags.ts';
 import { readPasswordFile } from './password-file.ts';
+import { renewed } from './renewal.ts';
 import { TLS_FLAGS, type TlsSettings, tlsOfFlags } from './tls.ts';
 
 type Text<Short = never> = [Short] extends [never]
@@ -71,6 +72,7 @@ export const CONNECTION_HELP: string = `  -h, --host HOST        the server (127
 export interface Destination {
   /** That of the flags first. Empty if the command line names none. */
   readonly addresses: readonly Address[];
+  /** Its password follows `--pass-file`, when that file changes. */
   readonly login: Login;
   /** For `createTlsClient`. Missing: no TLS. One `rediss://` URL turns it on for all servers. */
   readonly tls?: TlsSettings;
@@ -91,8 +93,9 @@ export function readDestination(
   const endpoints = uri === null ? others : [uri, ...others];
   const first = addressOfFlags(values, uri?.address ?? null);
   const user = values.user ?? common(endpoints, 'user');
+  const ofFlags = renewed([values['pass-file']], () => passwordOfFlags(values));
   const password =
-    passwordOfFlags(values) ??
+    ofFlags() ??
     (common(endpoints, 'password') ||
       environment.REDISCLI_AUTH ||
       environment.VALKEYCLI_AUTH ||
@@ -108,7 +111,13 @@ export function readDestination(
   return {
     ...(tls && { tls }),
     addresses: [...(first === null ? [] : [first]), ...others.map(({ address }) => address)],
-    login: { user, password, database },
+    login: {
+      user,
+      get password() {
+        return ofFlags() ?? password;
+      },
+      database,
+    },
   };
 }
 

@@ -1,6 +1,7 @@
 // A password in a file, as an editor, `echo` or a mounted secret has saved it.
 
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { decodeText } from '@slotmesh/conf-file';
 import { errorCode } from '@slotmesh/io';
 import { OptionError } from './errors.ts';
 
@@ -38,8 +39,13 @@ export function readPasswordFile(path: string): string {
   return lines[0];
 }
 
+/** What each pipe has given. It can be read only once. */
+const ofPipes = new Map<string, Uint8Array>();
+
 /** Also reads pipes, such as that of `<(command)`. */
 function readStart(path: string, bytesMax: number): Uint8Array {
+  const known = ofPipes.get(path);
+  if (known !== undefined) return known;
   const bytes = new Uint8Array(bytesMax);
   const file = openSync(path, 'r');
   try {
@@ -47,20 +53,15 @@ function readStart(path: string, bytesMax: number): Uint8Array {
     for (let count = 1; count > 0 && length < bytesMax; length += count) {
       count = readSync(file, bytes, length, bytesMax - length, null);
     }
+    if (!fstatSync(file).isFile()) ofPipes.set(path, bytes.subarray(0, length));
     return bytes.subarray(0, length);
   } finally {
     closeSync(file);
   }
 }
 
-/** TextDecoder drops the BOM. */
+/** As a node reads its own password file. */
 function decode(bytes: Uint8Array): string | null {
-  const mark = bytes[0] * 256 + bytes[1];
-  const encoding = mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8';
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    return text.includes('\0') ? null : text;
-  } catch {
-    return null;
-  }
+  const text = decodeText(bytes);
+  return /[\0\p{Cs}\ufffd]/u.test(text) ? null : text;
 }

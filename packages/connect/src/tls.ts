@@ -8,6 +8,7 @@ import { errorCode, readSmallFile, readTlsFiles, TlsClient, TlsError } from '@sl
 import type { Address } from './address.ts';
 import { OptionError } from './errors.ts';
 import type { FlagValues } from './flags.ts';
+import { renewed } from './renewal.ts';
 
 /** TLS for the connections to a cluster. Files are in the PEM format. `{}` trusts the public authorities. */
 export interface TlsSettings {
@@ -77,7 +78,7 @@ export function tlsOfFlags(
 }
 
 /**
- * Reads the files, for `ServerConnection.open` and `openSocket`. `named` are the servers that the user has named. Undefined: no TLS.
+ * Reads the files, now and when they have changed, for `ServerConnection.open` and `openSocket`. `named` are the servers that the user has named. Undefined: no TLS.
  * @throws OptionError
  */
 export function createTlsClient(
@@ -88,6 +89,14 @@ export function createTlsClient(
   if (named.some(({ port }) => port === 0)) {
     throw new OptionError('a unix socket has no TLS: give a host and a port');
   }
+  const { secretFile, caFile, caDir, certFile, keyFile } = settings;
+  const paths = [secretFile, caFile, caDir, certFile, keyFile];
+  const current = renewed(paths, () => readClient(settings, named));
+  const first = current();
+  return first && TlsClient.following(() => current() ?? first);
+}
+
+function readClient(settings: TlsSettings, named: readonly Address[]): TlsClient | undefined {
   const { secretFile, serverName, verify = 'name' } = settings;
   try {
     if (secretFile !== undefined) return clientWithSecret(secretFile);

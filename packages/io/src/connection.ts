@@ -60,6 +60,8 @@ export interface TlsPeer {
   readonly commonName?: string;
   /** The URIs among the alternative names of its certificate. */
   readonly uris: readonly string[];
+  /** The SHA-256 of its certificate. @internal */
+  readonly fingerprint?: string;
   /** The shared secret that it has used in place of a certificate. */
   readonly secret?: string;
 }

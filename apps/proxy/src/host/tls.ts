@@ -1,4 +1,4 @@
-// TLS on both sides of a proxy. The first process reads the files, at the start and on SIGHUP, and gives their contents to the workers. So
+// TLS on both sides of a proxy. The first process reads the files, at the start and when they change, and gives their contents to the workers. So
 // all of them use the same certificates, also one that starts while a file is being replaced.
 
 import {

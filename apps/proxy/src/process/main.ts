@@ -9,6 +9,7 @@ import { checkSettings, describeSettings, SettingsError } from '../settings/sett
 import { WORKER_ARGUMENT } from '../workers/fork-worker.ts';
 import { WorkerError } from '../workers/worker-group.ts';
 import { runWorker } from '../workers/worker-program.ts';
+import { watchCredentials } from './credential-watch.ts';
 import { VERSION } from './version.ts';
 
 const FAILED = 1;
@@ -24,7 +25,8 @@ Example:
 ${describeSettings()}
 FILE has the same settings, one per line, such as 'port 7777'. The command line overrides it.
 As for redis-cli, -h, -p, -s and -u name a node, and -a, --pass, --pass-file and --user the login there.
-SIGHUP loads the settings and the certificates again. --check-config only checks the settings.
+New passwords and certificates in their files count at once, and SIGHUP loads the settings again.
+--check-config only checks the settings.
 `;
 
 /** Runs the program; `args` are those after its name. */
@@ -45,9 +47,10 @@ function asksForHelp(args: readonly string[]): boolean {
 
 async function run(args: readonly string[]): Promise<void> {
   let proxy: RedisProxy;
+  let files = new SettingsFiles();
   try {
     const words = args.filter((arg) => arg !== '--check-config');
-    const settings = parseCommandLine(words, readSettingsFile, process.env);
+    const settings = parseCommandLine(words, files.read, process.env);
     if (words.length < args.length) {
       checkSettings(settings);
       return await checkRest(settings);
@@ -72,15 +75,33 @@ async function run(args: readonly string[]): Promise<void> {
     void proxy.stop();
   };
   process.on('SIGTERM', stop).on('SIGINT', stop);
-  process.on('SIGHUP', () => reload(proxy, args));
+  process.on('SIGHUP', () => {
+    files = reload(proxy, args) ?? files;
+  });
+  watchCredentials(proxy, () => parseCommandLine(args, files.read, process.env));
 }
 
-function reload(proxy: RedisProxy, args: readonly string[]): void {
+/** Reads each file of settings once. */
+class SettingsFiles {
+  readonly #texts = new Map<string, string>();
+
+  readonly read = (path: string): string => {
+    const text = this.#texts.get(path) ?? readSettingsFile(path);
+    this.#texts.set(path, text);
+    return text;
+  };
+}
+
+/** Null if the settings stay as they are. */
+function reload(proxy: RedisProxy, args: readonly string[]): SettingsFiles | null {
+  const files = new SettingsFiles();
   try {
-    proxy.reload(parseCommandLine(args, readSettingsFile, process.env));
+    proxy.reload(parseCommandLine(args, files.read, process.env));
+    return files;
   } catch (error) {
     if (!(error instanceof SettingsError)) throw error;
     proxy.log.warning(`The settings stay as they are: ${error.message}`);
+    return null;
   }
 }
 

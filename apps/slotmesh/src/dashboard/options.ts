@@ -85,7 +85,12 @@ export function parseDashboardCommand(
       seeds: addresses,
       ...(tls && { tls }),
       ...(nodePassword !== undefined && {
-        credentials: { ...(user && { user }), password: nodePassword },
+        credentials: {
+          ...(user && { user }),
+          get password() {
+            return login.password ?? nodePassword;
+          },
+        },
       }),
       ...(values.bind !== undefined && { bind: values.bind }),
       password:

@@ -53,10 +53,21 @@ interface Destination {
 
 /** Settings for any number of outgoing connections: see `Target.tls`. */
 export class TlsClient {
-  readonly #options: ConnectionOptions;
+  #source: () => ConnectionOptions;
 
   private constructor(options: ConnectionOptions) {
-    this.#options = options;
+    this.#source = () => options;
+  }
+
+  get #options(): ConnectionOptions {
+    return this.#source();
+  }
+
+  /** Opens each connection as the client does that `current` gives then. @internal */
+  static following(current: () => TlsClient): TlsClient {
+    const client = new TlsClient({});
+    client.#source = () => current().#options;
+    return client;
   }
 
   /** @throws a {@link TlsError} */

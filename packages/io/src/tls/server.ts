@@ -159,5 +159,6 @@ function namesOf(certificate: X509Certificate): TlsPeer {
     .filter((name) => name.startsWith('URI:'))
     .map((name) => name.slice('URI:'.length))
     .map((uri) => (uri.startsWith('"') ? (JSON.parse(uri) as string) : uri));
-  return typeof commonName === 'string' ? { commonName, uris } : { uris };
+  const peer = { uris, fingerprint: certificate.fingerprint256 };
+  return typeof commonName === 'string' ? { commonName, ...peer } : peer;
 }

@@ -1,0 +1,46 @@
+// Gives a running proxy the passwords and certificates that its files have now. Its other settings wait for SIGHUP.
+
+import { statSync } from 'node:fs';
+import type { RedisProxy } from '../proxy.ts';
+import { type ProxySettings, SettingsError } from '../settings/settings.ts';
+
+const INTERVAL_MS = 1000;
+
+function stateOf(settings: ProxySettings): string {
+  const { password, nodePassword, tlsKeyFilePass } = settings;
+  const { tlsCertFile, tlsKeyFile, tlsCaCertFile, tlsCaCertDir } = settings;
+  const { nodeCert, nodeKey, nodeCacert, nodeCacertdir } = settings;
+  const ofClients = [tlsCertFile, tlsKeyFile, tlsCaCertFile, tlsCaCertDir];
+  const versions = [...ofClients, nodeCert, nodeKey, nodeCacert, nodeCacertdir].map(versionOf);
+  return JSON.stringify([password, nodePassword, tlsKeyFilePass, versions]);
+}
+
+function versionOf(path: string | undefined): string {
+  try {
+    const stats = statSync(path ?? '');
+    return stats.isFile() || stats.isDirectory() ? `${stats.ino} ${stats.ctimeMs}` : '';
+  } catch {
+    return '';
+  }
+}
+
+/** `read` gives the settings that are in force, with what their password files have now. */
+export function watchCredentials(proxy: RedisProxy, read: () => ProxySettings): void {
+  let loaded = stateOf(proxy.settings);
+  let warned = '';
+  const look = (): void => {
+    try {
+      const settings = read();
+      const state = stateOf(settings);
+      if (state !== loaded) proxy.reload(settings);
+      loaded = state;
+      warned = '';
+    } catch (error) {
+      if (!(error instanceof SettingsError)) throw error;
+      if (error.message !== warned)
+        proxy.log.warning(`Passwords and certificates stay as they are: ${error.message}`);
+      warned = error.message;
+    }
+  };
+  setInterval(look, INTERVAL_MS).unref();
+}
