@@ -33,7 +33,7 @@ const READ_AND_WRITE: ReadonlySet<string> = new Set(['xreadgroup', 'xclaim', 'xa
  * Our own commands that read, change or delete keys without naming them. They need permission to read and write all keys of all databases.
  * Rules that were written for Redis, or before such a command existed, cannot have excluded it by name.
  */
-export const ON_ALL_KEYS: readonly string[] = ['cluster|import', 'lostwrites'];
+export const ON_ALL_KEYS: readonly string[] = ['cluster|history', 'cluster|import', 'lostwrites'];
 
 /** What a command touches. */
 export interface CommandNeeds {

@@ -6,7 +6,7 @@
 // in the stream as in the file. A new file has `#UNCHANGED:N` at its start: the last change before it was at offset N.
 
 import { encodeCommand, latin1 } from '@slotmesh/resp';
-import { isReceiptNote, isWord } from '@slotmesh/resp/internal';
+import { isReceiptNote, isTimeNote, isWord } from '@slotmesh/resp/internal';
 import { AofReader } from './reader.ts';
 import { parseSeal, STREAM_PREFIX, UNCHANGED_PREFIX } from './seal.ts';
 import { beginsSeal } from './seal-search.ts';
@@ -69,11 +69,11 @@ export class LastChanges {
     this.#isInTransaction = isOpenAfter(reader, wasOpen);
     const isSelect = reader.count === 2 && isWord(reader, 0, 'SELECT');
     if (isSelect) this.#database = Number(latin1(reader.buffer, reader.starts[1], reader.ends[1]));
-    const isReceipt = isReceiptNote(reader);
+    const isNote = isReceiptNote(reader) || isTimeNote(reader);
     // Notes about moving slots and imports differ between the file and the stream.
-    const differs = (isWord(reader, 0, 'ECHO') && !isReceipt) || isWord(reader, 0, 'CLUSTER');
+    const differs = (isWord(reader, 0, 'ECHO') && !isNote) || isWord(reader, 0, 'CLUSTER');
     this.#hasGap ||= !isKept || differs;
-    this.#isAfterNote = isReceipt && !wasOpen;
+    this.#isAfterNote = isNote && !wasOpen;
     if (this.#isAfterNote && this.#offset !== UNKNOWN)
       this.#offset += reader.entryEnd - reader.entryStart;
     if (this.#hasGap || this.#isAfterNote) return;

@@ -62,7 +62,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       },
       hiddenValue: (name) => config.hiddenValue(name),
       set: (pairs, isLocal) => config.set(pairs, isLocal),
-      rewrite: (withDefaults) => rewriteConfig(options, withDefaults),
+      rewrite: (withDefaults) => rewriteConfig(parts, withDefaults),
     },
     server: {
       facts: () => facts(parts, startedAtMs),
@@ -189,7 +189,7 @@ function restart(
     host.time.soon(() =>
       server.state === 'running' ? server.kill(() => onRestart(delayMs)) : failed(),
     );
-  } else if (rewriteConfig(options).kind === 'failed') {
+  } else if (rewriteConfig({ server, options }).kind === 'failed') {
     failed();
   } else {
     server.stop(shutdownRequest([]), (hasEnded) => (hasEnded ? onRestart(delayMs) : failed()));
@@ -197,7 +197,7 @@ function restart(
 }
 
 function rewriteConfig(
-  options: ServerOptions,
+  { server, options }: Pick<CommandPortsParts, 'server' | 'options'>,
   withDefaults = false,
 ): ReturnType<Ports['config']['rewrite']> {
   const { host, config, log } = options;
@@ -211,6 +211,7 @@ function rewriteConfig(
     }
     files.replaceNow(path, rewriteConfigFile(files.read(path), config, withDefaults));
     config.declaredUsers.startsWithRequirepass = config.text('requirepass') !== '';
+    server.cluster?.definitions?.written?.(aclPath === '' ? ['users', 'settings'] : ['settings']);
   } catch (error) {
     const reason = errorText(error);
     log.warning(`CONFIG REWRITE failed: ${reason}`);

@@ -145,6 +145,7 @@ export class Server implements ServerParts {
       lua: () => this.processor.dataset.code,
       migrations: () => this.processor.moves.shardImports,
       importState: () => this.processor.dataset.importState,
+      streamTime: () => this.processor.dataset.streamTime,
       receipts: () => this.processor.dataset.receipts,
       path: () => this.path('dbfilename'),
       isTorn: () => this.replication.isTorn,
@@ -182,7 +183,7 @@ export class Server implements ServerParts {
     });
     this.replication = new NodeReplication({
       ...runtime,
-      host: this.security.hostFor('tls-replication'),
+      host: this.security.hostOfNode('tls-replication'),
       random: newRandom(host),
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
@@ -214,7 +215,7 @@ export class Server implements ServerParts {
     );
     this.exports = new SlotExports({
       ...runtime,
-      host: this.security.hostFor('tls-replication'),
+      host: this.security.hostOfNode('tls-replication'),
       cluster: () => this.#cluster as ClusterNode,
       hasKeys: (slot) =>
         !this.processor.moves.leavingSlots.slots.has(slot) &&

@@ -20,7 +20,7 @@ const WITHOUT_ROW: Readonly<Record<string, string>> = {
     'module|load module|loadex module|unload script|debug xcfgset xidmprecord',
   'only Redis 8.10 or later has it': 'lmovem blmovem zmove bzmove zmovemember sunioncard sdiffcard',
   'no peer has it':
-    'cluster|automation cluster|durable cluster|events cluster|import cluster|pauseslotmigrations cluster|resumeslotmigrations cluster|single-shard lostwrites',
+    'cluster|automation cluster|durable cluster|events cluster|import cluster|pauseslotmigrations cluster|resumeslotmigrations cluster|single-shard cluster|settings cluster|history lostwrites',
 };
 
 /** The commands that a row measures, as `client` and as `client|list`. */

@@ -25,7 +25,7 @@ const WITHOUT_TEMPLATE: Readonly<Record<string, string>> = {
     acl|cat command|docs command|info command|list config|get config|set debug module|list latency|doctor latency|histogram
     latency|latest latency|reset client|capa cluster|addslots cluster|addslotsrange cluster|automation cluster|import cluster|cancelslotmigrations
     cluster|count-failure-reports cluster|delslots cluster|delslotsrange cluster|durable cluster|events lostwrites cluster|getslotmigrations
-    cluster|keyslot cluster|links cluster|nodes cluster|pauseslotmigrations cluster|replicas cluster|reset cluster|single-shard
+    cluster|keyslot cluster|links cluster|nodes cluster|pauseslotmigrations cluster|replicas cluster|reset cluster|single-shard cluster|settings cluster|history
     cluster|resumeslotmigrations cluster|shards cluster|slaves cluster|slot-stats cluster|slots`,
 };
 

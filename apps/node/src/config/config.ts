@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { containerBytes } from '@slotmesh/io/internal';
 import { DirectiveError, errorText, Config as ServerConfig } from '@slotmesh/server';
 import { importModule } from './import-module.ts';
-import { readPassword } from './password.ts';
+import { isRegularFile, readPassword } from './password.ts';
 
 export type DirectiveName = Parameters<ServerConfig['text']>[0];
 
@@ -20,6 +20,7 @@ export class Config extends ServerConfig {
       find: findDirectory,
       importModule,
       readPassword,
+      isRegularFile,
       memoryBytes: containerBytes,
     });
   }

@@ -1,5 +1,6 @@
 // A password from a file or a variable of the environment, which the process list does not show.
 
+import { statSync } from 'node:fs';
 import { decodeText } from '@slotmesh/conf-file';
 import { readSmallFile } from '@slotmesh/io';
 import { DirectiveError, errorText } from '@slotmesh/server';
@@ -18,6 +19,14 @@ export function readPassword(from: 'file' | 'variable', name: string): string {
   const lines = text.split(/^\ufeff|[\r\n]+/).filter((line) => line.trim() !== '');
   if (lines.length === 1) return lines[0];
   throw new DirectiveError(`the ${from} must have one line with the password`);
+}
+
+export function isRegularFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }
 
 function readFile(path: string): string {

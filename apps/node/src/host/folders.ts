@@ -32,6 +32,16 @@ export class NodeFolders implements HostFolders {
     }
   }
 
+  /** @internal */
+  space(folder: string): { readonly totalBytes: number; readonly freeBytes: number } | null {
+    try {
+      const { bsize, blocks, bavail } = fs.statfsSync(folder);
+      return blocks > 0 ? { totalBytes: bsize * blocks, freeBytes: bsize * bavail } : null;
+    } catch {
+      return null;
+    }
+  }
+
   create(folder: string, done: FileDone): void {
     // An existing folder is synced too: the process that created it may have been killed before its sync.
     attempt(

@@ -55,6 +55,7 @@ export class WriterFence {
   guard(folders: HostFolders): HostFolders {
     return {
       list: (folder) => folders.list(folder),
+      space: (folder) => folders.space?.(folder) ?? null,
       create: (folder, done) => folders.create(folder, done),
       move: (from, to, done) => this.#passes(done) && folders.move(from, to, done),
       remove: (path, done) => this.#passes(done) && folders.remove(path, done),

@@ -15,7 +15,7 @@ import {
 } from './file-report.ts';
 import { earliestTimeOf, type Moment, momentsOf } from './moments.ts';
 
-interface Generation {
+export interface Generation {
   /** Only the newest generation may lack it: its data begin empty. */
   readonly base: AofFile | null;
   readonly incrementals: readonly AofFile[];
@@ -37,7 +37,7 @@ export type WalkEnd = { readonly generation: number } & (
 );
 
 /** In the history, each base is listed behind its incremental files, and the newest generation first. Redis does the same. */
-function generationsOf({ base, incrementals, history }: Manifest): Generation[] {
+export function generationsOf({ base, incrementals, history }: Manifest): Generation[] {
   const generations: Generation[] = [{ base, incrementals }];
   const files: AofFile[] = [];
   for (const file of history) {

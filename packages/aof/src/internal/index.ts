@@ -1,4 +1,7 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
-export { Timeline } from '../folder/timeline.ts';
+export { reportOn } from '../folder/file-report.ts';
+export { type Generation, generationsOf, Timeline } from '../folder/timeline.ts';
 export { LastChanges } from '../last-changes.ts';
+export { parseSeal } from '../seal.ts';
+export { isOpenAfter } from '../transactions.ts';

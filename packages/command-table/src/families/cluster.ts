@@ -236,6 +236,16 @@ export const CLUSTER = [
       },
       help('5.0.0'),
       {
+        name: 'history',
+        arity: -3,
+        flags: 'admin noscript stale no_multi',
+        tips: 'nondeterministic_output',
+        since: '9.0.0',
+        summary: 'Lists or reads the append-only files of this node, for slotmesh rewind',
+        complexity: 'O(N), N bytes',
+        arguments: [arg('word', 'string', { flags: 'multiple' })],
+      },
+      {
         name: 'import',
         arity: -3,
         flags: 'write admin noscript no_multi',
@@ -413,6 +423,23 @@ export const CLUSTER = [
             arg('node-id', 'string', { token: 'NODE' }),
             token('stable', 'STABLE'),
           ]),
+        ],
+      },
+      {
+        name: 'settings',
+        arity: -3,
+        flags: 'admin noscript stale no_multi loading',
+        since: '9.0.0',
+        summary: 'Lists or resets changed settings, or has the cluster store them',
+        complexity: 'O(N), N directives',
+        arguments: [
+          oneOf('action', [
+            token('list', 'LIST'),
+            token('reset', 'RESET'),
+            token('store', 'STORE'),
+            token('found', 'FOUND'),
+          ]),
+          arg('directive', 'string', { flags: 'optional multiple' }),
         ],
       },
       {

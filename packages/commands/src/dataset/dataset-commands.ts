@@ -3,6 +3,7 @@
 import { BufferCell, type Collections } from '@slotmesh/collections';
 import { type Database, NO_EXPIRY, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
+import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { Rebuilder } from '../data/registry/rebuilder.ts';
@@ -27,7 +28,7 @@ export interface DatasetCommandSink {
 
 export type DatasetCommandsOptions = Pick<
   DatasetWriterOptions,
-  'functions' | 'scripts' | 'slotImports' | 'importRecord' | 'receipts' | 'memory'
+  'functions' | 'scripts' | 'slotImports' | 'importRecord' | 'streamTime' | 'receipts' | 'memory'
 >;
 
 const NO_DATABASE = -1;
@@ -70,6 +71,8 @@ export class DatasetCommands {
     this.#collections = collections.withOwnReaders();
     const { functions = [], scripts = [], slotImports = [] } = options;
     const notes = slotImports.length > 0 ? [importNote(slotImports)] : [];
+    if (options.streamTime)
+      notes.push(new CommandBuffer().begin('ECHO').word(`${TIME_NOTE_HEAD} ${options.streamTime}`));
     if (options.importRecord) notes.push(importRecordNote(options.importRecord));
     for (const message of options.receipts ?? []) {
       notes.push(new CommandBuffer().begin('ECHO').bytes(message, 0, message.length));

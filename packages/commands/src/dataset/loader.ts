@@ -16,6 +16,7 @@ import {
   type RdbLimits,
   RdbReader,
 } from '@slotmesh/rdb';
+import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { IMPORT_RECORD_FIELD } from '../services/import-state.ts';
@@ -49,6 +50,8 @@ export interface DatasetLoaderOptions {
   readonly takeSlotImports?: (imports: readonly NamedSlots[]) => void;
   /** Takes the record of an import that the file has. Only with `bySlot`. @internal */
   readonly takeImportRecord?: (text: string) => void;
+  /** Gets the last note of the time. @internal */
+  readonly takeStreamTime?: (text: string) => void;
   /** Takes the notes about receipts that the file has. Only with `bySlot`. @internal */
   readonly takeReceipts?: (messages: readonly Uint8Array[]) => void;
   /** What one value may cost; by default, whatever the keyspace can hold. */
@@ -62,6 +65,7 @@ const RULES: OptionRules<DatasetLoaderOptions> = {
   takeScripts: option.callback,
   takeSlotImports: option.callback,
   takeImportRecord: option.callback,
+  takeStreamTime: option.callback,
   takeReceipts: option.callback,
   code: option.object,
   nowMs: option.matching('a number', (value) => !Number.isNaN(Number(value))),
@@ -256,6 +260,7 @@ export class DatasetLoader {
       requireLibraries(this.#code.commit());
       const record = this.aux.get(IMPORT_RECORD_FIELD) ?? '';
       if (this.#options.bySlot) this.#options.takeImportRecord?.(record);
+      if (this.#options.bySlot) this.#options.takeStreamTime?.(this.aux.get(TIME_NOTE_HEAD) ?? '');
       const receipts = latin1Bytes(this.aux.get(RECEIPTS_FIELD) ?? '');
       this.aux.delete(RECEIPTS_FIELD);
       if (this.#options.bySlot) this.#options.takeReceipts?.(splitNotes(receipts));

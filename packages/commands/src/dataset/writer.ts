@@ -6,6 +6,7 @@ import { BufferCell, type Collections } from '@slotmesh/collections';
 import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Database, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
 import { type RdbEncoder, RdbWriter } from '@slotmesh/rdb';
+import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import {
@@ -36,6 +37,8 @@ export interface DatasetWriterOptions {
   readonly slotImports?: readonly NamedSlots[];
   /** The record of an import; empty if there is none. @internal */
   readonly importRecord?: string;
+  /** The last note of the time. @internal */
+  readonly streamTime?: string;
   /** The messages of the notes that make the table of receipts. @internal */
   readonly receipts?: readonly Uint8Array[];
   /** Only the keys of these slots. @internal */
@@ -61,6 +64,7 @@ const RULES: OptionRules<DatasetWriterOptions> = {
   slots: option.object,
   memory: option.object,
   importRecord: option.text,
+  streamTime: option.text,
   checksum: option.flag,
   compression: option.flag,
   format: option.oneOf(['redis', 'valkey9']),
@@ -131,6 +135,7 @@ export class DatasetWriter {
     this.#collections = collections.withOwnReaders();
     this.#format = format;
     for (const [name, value] of aux) this.#writer.aux(name, value);
+    if (options.streamTime) this.#writer.aux(TIME_NOTE_HEAD, options.streamTime);
     if (options.importRecord) this.#writer.aux(IMPORT_RECORD_FIELD, options.importRecord);
     if (isUnfinished(options.importRecord ?? '')) writeImportMark(this.#writer);
     if (options.receipts?.length) this.#writer.aux(RECEIPTS_FIELD, joinNotes(options.receipts));

@@ -10,6 +10,7 @@ import { type ImportState, importRecordNote } from '../services/import-state.ts'
 import { LocalExpiries } from '../services/local-expiries.ts';
 import { KeyEventClass } from '../services/notifications/key-events.ts';
 import { Sink } from '../services/propagation/change-feed.ts';
+import type { StreamTime } from '../services/propagation/stream-time.ts';
 import type { ReceiptTable } from '../services/receipts/receipt-table.ts';
 import type { Services } from '../services/services.ts';
 import type { ScriptHost } from './script-host.ts';
@@ -77,6 +78,11 @@ export class Dataset implements ElementExpiry {
     return this.#server.importState;
   }
 
+  /** Files hold its text beside the keys too. @internal */
+  get streamTime(): StreamTime {
+    return this.#server.streamTime;
+  }
+
   /** Files hold them beside the keys too. */
   get receipts(): ReceiptTable {
     return this.#server.receipts.table;
@@ -96,6 +102,7 @@ export class Dataset implements ElementExpiry {
     this.#server.stopScript('ERR the script was ended, because all data are replaced');
     this.importState.closeTransfers();
     this.importState.set('');
+    this.streamTime.set('');
     this.receipts.replace([]);
     for (const database of keyspace.databases) database.clear();
     keyEvents.flushed(-1);

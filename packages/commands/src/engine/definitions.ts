@@ -1,5 +1,6 @@
 // Commands that change users or libraries of functions, in a cluster that keeps these equal on all nodes.
 
+import type { ClusterSettingsPort } from '../ports/cluster-settings-port.ts';
 import type { DefinitionKind, SharedDefinitions } from '../ports/definitions-port.ts';
 import type { CommandContext } from './context.ts';
 
@@ -9,6 +10,23 @@ export function sharedDefinitions(
   kind: DefinitionKind,
 ): SharedDefinitions | null {
   return session.isPrimaryLink ? null : (server.ports.cluster?.definitions?.shared(kind) ?? null);
+}
+
+/** Null unless the cluster stores its users and settings. */
+export function storedSettings({ server }: CommandContext): ClusterSettingsPort | null {
+  const settings = server.ports.cluster?.definitions?.settings;
+  return settings?.isStored ? settings : null;
+}
+
+/** Like {@link awaitDefinitions}. */
+export function awaitSettings({ session }: CommandContext): void {
+  session.awaitedDefinitions ??= new Set();
+  session.awaitedDefinitions.add('settings');
+}
+
+/** The ACL file has the present users, so the next start must not take it for a change. */
+export function noteUsersInFile({ server }: CommandContext): void {
+  server.ports.cluster?.definitions?.written?.(['users']);
 }
 
 /** The reply of this command waits until the changes so far are saved, here and on the nodes that answer. */

@@ -459,6 +459,8 @@ export class Processor {
       if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
       this.moves.slotImports.endImpossible();
       server.receipts.tick();
+      if (server.callDepth === 0 && server.pause.mode === null && !this.availability.isLoading)
+        server.feed.tick();
       const { localExpiries, activeExpire } = this.dataset;
       if (localExpiries.size > 0 && activeExpire && !this.availability.isLoading)
         localExpiries.sweep();

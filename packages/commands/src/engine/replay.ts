@@ -5,7 +5,7 @@
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
-import { isReceiptNote } from '@slotmesh/resp/internal';
+import { isReceiptNote, isTimeNote } from '@slotmesh/resp/internal';
 import { ArgumentQueue, QueueReader } from '../bytes/argument-queue.ts';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { COMMAND_FAILED, DATABASE_FULL } from '../data/errors.ts';
@@ -165,7 +165,8 @@ export class FileReplay implements Replay {
       return 'ok';
     }
     if (command === null) return this.#applyEach(slotFlushesOf(args) ?? []);
-    if (command.fullName === 'echo' && !isReceiptNote(args)) this.#readNote(args);
+    if (command.fullName === 'echo' && !isReceiptNote(args) && !isTimeNote(args))
+      this.#readNote(args);
     // Only our files have SELECT in lower case.
     if (command.fullName === 'select')
       this.#session.isFromSlotmesh = latin1Of(args, 0) === 'select';

@@ -22,11 +22,17 @@ const FOUNDING = 'CLUSTERDOWN The cluster is being founded';
 
 const STUCK_IN_START = 'CLUSTERDOWN The cluster is down';
 const IMPORTING = 'LOADING The cluster is importing its data, and serves keys after the cut-over';
+const REWINDING =
+  'LOADING The cluster is going back to an earlier time, and serves keys afterwards';
 const MAY_WRITE_SCRIPT = CommandFlag.script | CommandFlag.mayReplicate;
 
 /** The import itself, and function libraries, which the tool and other nodes load with ordinary commands. */
 function isPartOfImport({ fullName }: Command): boolean {
   return fullName === 'cluster|import' || fullName.startsWith('function|');
+}
+
+function importRefusal({ importState }: ServerState): string {
+  return importState.isRewinding ? REWINDING : IMPORTING;
 }
 
 function touchesKeys({ keys, flags }: Command): boolean {
@@ -65,7 +71,7 @@ export function writeRefusal(
   if (isUnsaved && isTold && settings.stopsWritesUnsaved && !isReplica) return NOT_SAVED;
   if (fileFailure !== null && isTold) return notAppended(fileFailure);
   if (!writes) return null;
-  if (server.importState.isActive && !isPartOfImport(command)) return IMPORTING;
+  if (server.importState.isActive && !isPartOfImport(command)) return importRefusal(server);
   if (availability.isReadOnly) return READ_ONLY_DATA;
   if (!isReplica && lacksReplicas(server)) return NO_REPLICAS;
   return isReplica && settings.replicaReadOnly ? READ_ONLY_REPLICA : null;
@@ -119,7 +125,7 @@ export function stateRefusal(
   if (server.availability.isFounding && touchesKeys(command)) return FOUNDING;
   // The tool reads the keys to compare them.
   if (server.importState.isActive && command.keys.length > 0 && !session.isImportSource) {
-    return IMPORTING;
+    return importRefusal(server);
   }
   if (isConfirmedRead(server, command, args) && session.transaction === null) return null;
   return server.durableReplies?.refusal(command) ?? null;

@@ -6,6 +6,7 @@
 //   processor.openReplay();     // to execute the commands of a file
 //   processor.pauseWrites('disk'); processor.resumeWrites('disk');
 
+import type { InfoField } from '@slotmesh/metrics';
 import type { ReplicationFeed } from './replication-port.ts';
 
 /** What INFO prints about the append-only file. Times in seconds, -1 = there was none. */
@@ -61,6 +62,17 @@ export interface AppendOnlyPort {
   /** DEBUG AOF-FLUSH-SLEEP: each write to the file begins this much later, as on a slow disk. */
   delayWrites?(ms: number): void;
   facts(): AppendOnlyFacts;
+  /** @internal */
+  readonly history?: HistoryPort;
+}
+
+/** The present and the replaced files of the append-only file, for `slotmesh rewind`. @internal */
+export interface HistoryPort {
+  /** JSON: see docs/internals/rewind.md. */
+  describe(): string;
+  /** `done` gets some bytes from `offset` on, none at the end, or an error. */
+  read(name: string, offset: number, done: (result: Uint8Array | string) => void): void;
+  fields(): InfoField[];
 }
 
 /** The facts of a server without the port. */

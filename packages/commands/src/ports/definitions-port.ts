@@ -2,6 +2,7 @@
 
 import type { InfoField } from '@slotmesh/metrics';
 import type { DefinitionKind } from '../sessions/session.ts';
+import type { ClusterSettingsPort } from './cluster-settings-port.ts';
 
 export type { DefinitionKind };
 
@@ -11,6 +12,8 @@ export interface SharedDefinitions {
   readonly names: readonly string[];
   /** Whether a definition of this name exists, or has been deleted. */
   knows(name: string): boolean;
+  /** See {@link DefinitionStore.formerText}. @internal */
+  formerText?(name: string): string | null;
   /** Records changes that the caller is about to make; null deletes. Returns why they must not be made, or null. */
   record(changes: ReadonlyMap<string, string | null>): string | null;
 }
@@ -21,6 +24,14 @@ export interface DefinitionsPort {
   readonly isComparing: boolean;
   /** Null while that kind is not kept equal. */
   shared(kind: DefinitionKind): SharedDefinitions | null;
+  /** @internal */
+  readonly settings?: ClusterSettingsPort;
+  /** Whether this node can begin to store users and settings. @internal */
+  readonly isStorable?: boolean;
+  /** This node takes part in the founding of a cluster. @internal */
+  founding?(): void;
+  /** The files of this node's configuration now have its present users, or its present settings. @internal */
+  written?(kinds: readonly ('users' | 'settings')[]): void;
   /** For CLUSTER INFO. */
   fields(): InfoField[];
 }
@@ -31,6 +42,8 @@ export interface DefinitionStore {
   readonly isWritable: boolean;
   /** The text of each definition by its name. */
   list(): ReadonlyMap<string, string>;
+  /** Its text before the last change, if another node has made that change. @internal */
+  formerText?(name: string): string | null;
   /** Whether every server has this definition unless it is told otherwise. Missing: there is none. */
   isBuiltIn?(name: string, text: string): boolean;
   /**

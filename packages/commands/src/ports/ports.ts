@@ -19,6 +19,7 @@ import type { Keyspace } from '@slotmesh/keyspace';
 import type { Session } from '../sessions/session.ts';
 import type { AppendOnlyPort } from './append-only-port.ts';
 import type { ClusterPort } from './cluster-port.ts';
+import type { ConfigSetOutcome } from './config-outcome.ts';
 import type { LostWritesPort } from './lost-writes-port.ts';
 import type { PersistencePort } from './persistence-port.ts';
 import type { ReplicationPort } from './replication-port.ts';
@@ -91,11 +92,7 @@ export interface AclFilePort {
   save(): string | null;
 }
 
-/** Why CONFIG SET changed nothing. `reason` is worded as the real server does, e.g. `argument must be 'yes' or 'no'`. */
-export type ConfigSetOutcome =
-  | { readonly kind: 'ok' }
-  | { readonly kind: 'unknown'; readonly name: string }
-  | { readonly kind: 'failed'; readonly name: string; readonly reason: string };
+export type { ConfigSetOutcome };
 
 /** Directives. Names are lower case. Values are text as CONFIG GET prints it. */
 export interface ConfigPort {

@@ -110,6 +110,13 @@ export class Access {
     return this.#admit(session, this.#authenticate(name, password), name, 'auth', commandName);
   }
 
+  /** The connection has proven that the client is a node. No change of a user concerns it from now on. */
+  admitNode(session: Session): void {
+    session.isProvenNode = true;
+    session.authenticated = true;
+    session.rights = null;
+  }
+
   /** The first name that is an enabled user wins. */
   logInByCertificate(session: Session, names: readonly string[]): boolean {
     const user = names.map((name) => this.users.get(name)).find((one) => one?.isEnabled);
@@ -232,7 +239,8 @@ export class Access {
   #updateSessions(changes: readonly UserChange[]): void {
     const changed = new Map(changes.map(({ name, user }) => [name, user]));
     for (const session of this.#server.clients) {
-      const user = session.isPrimaryLink ? undefined : changed.get(session.user);
+      const user =
+        session.isPrimaryLink || session.isProvenNode ? undefined : changed.get(session.user);
       if (user === undefined) continue;
       // The rest of a transaction still runs after its user is deleted, so it gets a user without permissions.
       assign(session, user ?? this.users.build(session.user, []));
@@ -248,6 +256,7 @@ function counted(bytes: number): number {
 }
 
 function assign(session: Session, user: User): void {
+  session.isProvenNode = false;
   session.user = user.name;
   session.rights = user.isUnrestricted ? null : user;
 }

@@ -2,7 +2,7 @@
 // point as the keys that it describes. So a successor or a restarted node knows exactly where the import has to continue.
 
 import type { Arguments } from '@slotmesh/resp';
-import { type ImportRecord, parseImportRecord } from '@slotmesh/slot-migration/internal';
+import { type ImportRecord, parseImportRecord, rewindOf } from '@slotmesh/slot-migration/internal';
 import { latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 
@@ -30,6 +30,11 @@ export class ImportState {
 
   constructor(activeChanged: () => void) {
     this.#activeChanged = activeChanged;
+  }
+
+  /** The import that is under way is a rewind. @internal */
+  get isRewinding(): boolean {
+    return this.isActive && rewindOf(this.record) !== null;
   }
 
   set(text: string): void {

@@ -31,6 +31,7 @@ import type { DurableReplies } from './propagation/durable-replies.ts';
 import { FilePositions } from './propagation/file-positions.ts';
 import { KeyPositions } from './propagation/key-positions.ts';
 import { Propagation } from './propagation/propagation.ts';
+import { StreamTime } from './propagation/stream-time.ts';
 import { UndoLog } from './propagation/undo-log.ts';
 import { Receipts } from './receipts/receipts.ts';
 import { Settings } from './settings.ts';
@@ -54,6 +55,7 @@ export abstract class Services {
   readonly settings: Settings = new Settings();
   readonly availability: Availability = new Availability(this);
   readonly importState: ImportState = new ImportState(() => this.readSettings());
+  readonly streamTime: StreamTime = new StreamTime(this);
   readonly replication: ReplicationPort | null;
   readonly appendOnly: AppendOnlyPort | null;
   /** Null without {@link appendOnly}. */
@@ -105,6 +107,7 @@ export abstract class Services {
     this.filePositions = this.appendOnly && new FilePositions(this.appendOnly);
     this.keyPositions = new KeyPositions(this, table);
     this.feed = new ChangeFeed(this.keyPositions, this.replication?.feed, this.appendOnly?.feed);
+    this.feed.time = this.streamTime;
     this.undo = new UndoLog(this, expiresElements);
     this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);

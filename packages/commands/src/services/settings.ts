@@ -148,6 +148,11 @@ export class Settings extends Directives {
   readonly trackedKeysMax: number = this.number('tracking-table-max-keys');
   /** Payloads of DUMP and files are compressed. */
   readonly compressesDumps: boolean = this.isOn('rdbcompression');
+  /** The stream has notes of the time, for `slotmesh rewind`. */
+  readonly keepsHistory: boolean =
+    this.textOr('appendonly', 'no') === 'yes' &&
+    (this.numberOr('slotmesh-aof-history-seconds', 0) > 0 ||
+      this.textOr('slotmesh-preset', 'none') === 'store');
   /** A primary neither expires nor evicts keys, because the source of the import does. */
   readonly isImporting: boolean = this.isOn('import-mode');
 

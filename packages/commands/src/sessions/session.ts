@@ -34,6 +34,8 @@ export interface SessionTransport {
   resume?(): void;
   /** The client acts as a replica, or as the source of a migration. Returns the error to answer if this connection may not. */
   actAsNode?(): string | null;
+  /** Whether the connection itself proves that the client is a node of this cluster. @internal */
+  isOfNode?(): boolean;
   /** @deprecated Never called: the host goes on reading from a client that waits. Implement `resume`. */
   setReading?(on: boolean): void;
   /** Bytes received and not yet executed. */
@@ -139,6 +141,8 @@ export class Session {
   authenticated: boolean;
   /** The name of its user, a character per byte. Changed by access.ts only, like {@link rights}. */
   user = 'default';
+  /** It has proven to be a node of this cluster, so no user limits it. @internal */
+  isProvenNode = false;
   /** Its user; null if that may do everything. */
   rights: User | null = null;
   database = 0;
@@ -195,7 +199,7 @@ export class Session {
   /** The same for reads: the offset that the members must have applied, unless the leader has a lease. @internal */
   awaitedMark = 0;
   /** Set by commands that change users or libraries which the cluster keeps equal. The host holds the reply, and clears this field. */
-  awaitedDefinitions: Set<DefinitionKind> | null = null;
+  awaitedDefinitions: Set<DefinitionKind | 'settings'> | null = null;
 
   /** Between MULTI and EXEC; else null. */
   transaction: Transaction | null = null;

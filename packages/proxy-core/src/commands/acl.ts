@@ -1,4 +1,4 @@
-// ACL. Each node has its own users, so a change goes to all of them.
+// ACL. Each node may have its own users, so a change goes to all of them.
 
 import type { AclLogEntry } from '@slotmesh/acl';
 import { type Arguments, type Reply, ReplyError, ReplyWriter } from '@slotmesh/resp';
@@ -9,6 +9,7 @@ import { latin1Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
 import { NO_MEMBERS, onEveryNode } from './ask-all.ts';
 import type { CommandRule, CommandRules, NodesCall, ProxyFacts } from './rule.ts';
+import { storesUsers } from './stored-definitions.ts';
 
 const SHOWN_BY_DEFAULT = 10;
 const AGE = 'age-seconds';
@@ -17,7 +18,7 @@ const ofAnyNode: CommandRule = { kind: 'slot', slotOf: () => null };
 const change: CommandRule = {
   kind: 'nodes',
   *run(call) {
-    const reply = yield* onEveryNode(call);
+    const reply = yield* onEveryNode(call, storesUsers);
     yield* call.client.proxy.accounts.refreshAll();
     return reply;
   },
@@ -31,7 +32,7 @@ export const ACL_RULES: CommandRules = {
       ofAnyNode,
     ]),
   ),
-  'acl|save': { kind: 'nodes', run: onEveryNode },
+  'acl|save': { kind: 'nodes', run: (call) => onEveryNode(call, storesUsers) },
   'acl|log': { kind: 'nodes', run: log, inWorker: logOfWorker },
   'acl|whoami': { kind: 'local', run: ({ userName }, _args, reply) => reply.text(userName) },
 };

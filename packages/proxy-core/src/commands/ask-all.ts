@@ -29,11 +29,19 @@ export const ON_EVERY_NODE: NodesRule = {
 
 /**
  * For users, passwords and certificates. A node that misses such a change stays open to an old login, so the error names each one. The
- * reply is otherwise OK, or the largest count.
+ * reply is otherwise OK, or the largest count. `spreads` says whether the cluster brings the change to nodes that have missed it.
  */
-export function* onEveryNode(call: NodesCall): Task<Uint8Array> {
-  const answers = yield* call.askEveryNode();
-  if (answers === null) return errorReply(NO_MEMBERS);
+export function* onEveryNode(
+  call: NodesCall,
+  spreads?: (call: NodesCall) => Task<boolean>,
+): Task<Uint8Array> {
+  const all = yield* call.askEveryNode();
+  if (all === null) return errorReply(NO_MEMBERS);
+  const done = all.filter(
+    ({ reply, problem }) => problem === undefined && !(reply instanceof ReplyError),
+  );
+  const isPartial = done.length > 0 && done.length < all.length;
+  const answers = isPartial && spreads !== undefined && (yield* spreads(call)) ? done : all;
   const failures = answers.flatMap(({ node, reply, problem }) => {
     const cause = reply instanceof ReplyError ? reply.message : problem;
     return cause === undefined ? [] : [{ node, cause, hasAnswered: problem === undefined }];

@@ -7,6 +7,7 @@ import { type Combine, largest, sameReply, smallest, sum } from '../protocol/mer
 import { askAll, ON_EVERY_NODE, onEveryNode } from './ask-all.ts';
 import { FOR_ONE_NODE } from './refused.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
+import { setForCluster } from './stored-definitions.ts';
 
 /** The directives that decide who may connect. */
 const PROTECTS = /^(requirepass|(master|primary)(auth|user)|tls-.*|acl.*|.*secret.*)$/i;
@@ -14,10 +15,12 @@ const PROTECTS = /^(requirepass|(master|primary)(auth|user)|tls-.*|acl.*|.*secre
 export const SERVER_RULES: CommandRules = {
   'config|set': {
     kind: 'nodes',
-    run(call) {
+    *run(call) {
+      const reply = yield* setForCluster(call);
+      if (reply !== null) return reply;
       const names = listArguments(call.args).filter((_, i) => i >= 2 && i % 2 === 0);
       const isProtection = names.some((name) => PROTECTS.test(latin1(name)));
-      return isProtection ? onEveryNode(call) : ON_EVERY_NODE.run(call);
+      return yield* isProtection ? onEveryNode(call) : ON_EVERY_NODE.run(call);
     },
   },
   'config|resetstat': ON_EVERY_NODE,

@@ -5,6 +5,7 @@ import {
   foldedNameOf,
   fourBytesAt,
   isReceiptNote,
+  isTimeNote,
   isWord,
   latin1Bytes,
 } from '@slotmesh/resp/internal';
@@ -17,7 +18,7 @@ export function isWrite(args: Arguments): boolean {
   switch (args.ends[0] - args.starts[0]) {
     case 4: {
       const name = foldedNameOf(args);
-      return name !== PING && name !== EXEC && !isReceiptNote(args);
+      return name !== PING && name !== EXEC && !isReceiptNote(args) && !isTimeNote(args);
     }
     case 5:
       return !isWord(args, 0, 'MULTI');

@@ -12,5 +12,6 @@ export {
 } from '../receipt-words.ts';
 export { recognizeCopies } from '../recognize-copies.ts';
 export { fieldsOf, type Info, infoOf, isText, listOf, textOf } from '../reply-fields.ts';
+export { isTimeNote, TIME_NOTE_HEAD } from '../time-note.ts';
 export { isUpstashName, UPSTASH_NAME_ENDING } from '../upstash-name.ts';
 export { foldedNameOf, fourBytesAt, isWord } from '../words.ts';

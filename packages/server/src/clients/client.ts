@@ -71,6 +71,7 @@ export interface ClientOwner {
   outputLimits(session: Session): OutputLimits;
   /** Why this connection may not be a link of replication or migration; null if it may. */
   nodeRefusal(connection: Connection): string | null;
+  isOfNode(connection: Connection): boolean;
   /** The client has sent something. */
   heard(session: Session): void;
   /** Everything written to a replica has left. */
@@ -454,6 +455,10 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
     const refusal = this.#owner.nodeRefusal(this.connection);
     this.isNode ||= refusal === null;
     return refusal;
+  }
+
+  isOfNode(): boolean {
+    return this.#owner.isOfNode(this.connection) && this.actAsNode() === null;
   }
 
   get inputBytes(): number {

@@ -149,6 +149,11 @@ export class Clients implements ClientOwner {
     return this.#parts.security.nodeRefusal(connection);
   }
 
+  /** @internal */
+  isOfNode(connection: Connection): boolean {
+    return this.#parts.security.isOfNode(connection);
+  }
+
   /** Closes the links of other nodes that were opened with a secret that is not valid any more, or without one. */
   closeRefusedNodes(): void {
     for (const client of [...this.#clients]) {

@@ -33,6 +33,8 @@ export interface Directories {
   readonly importModule?: ImportModule;
   /** Missing: {@link PASSWORD_SOURCES} are refused. Throws a {@link DirectiveError}. @internal */
   readonly readPassword?: (from: 'file' | 'variable', name: string) => string;
+  /** Whether a path may be read again. A pipe may not. @internal */
+  readonly isRegularFile?: (path: string) => boolean;
   /** The memory of the container, or else of the machine. @internal */
   readonly memoryBytes?: () => number;
 }
@@ -226,6 +228,19 @@ export class Config {
     if (this.passwordSource === null) return;
     this.#values.set('requirepass', this.#password);
     this.declaredUsers.directiveLoaded('requirepass');
+  }
+
+  /** What `slotmesh-password-file` has now; null without such a file, or if it cannot be read. @internal */
+  passwordInFile(): string | null {
+    if (this.passwordSource !== 'slotmesh-password-file') return null;
+    const { readPassword, isRegularFile } = this.#directories;
+    const path = this.text(this.passwordSource);
+    try {
+      return isRegularFile?.(path) && readPassword ? readPassword('file', path) : null;
+    } catch (error) {
+      if (!(error instanceof DirectiveError)) throw error;
+      return null;
+    }
   }
 
   /** Adds commands and data types, before a server is created. Throws a {@link DirectiveError}. */

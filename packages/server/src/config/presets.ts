@@ -17,6 +17,12 @@ export const PRESETS: Readonly<Record<string, Defaults>> = {
   cache: { appendonly: 'no', save: '', 'maxmemory-policy': 'allkeys-lru' },
 };
 
+/** A store gets this when it is founded. It is no default, because a store of an earlier release keeps no deleted data. */
+export const STORE_HISTORY: readonly (readonly [name: DirectiveName, value: string])[] = [
+  ['slotmesh-aof-history-seconds', '86400'],
+  ['slotmesh-aof-history-disk-percent', '25'],
+];
+
 /** `limitBytes` is the memory that the process may use; 0 if that is unknown. */
 export function presetDefaults(given: Given, limitBytes: number): Defaults {
   const name = given('slotmesh-preset') ?? 'none';

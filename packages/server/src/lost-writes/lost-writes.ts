@@ -5,13 +5,13 @@ import type { CommandProcessor, LostWritesPort } from '@slotmesh/commands/intern
 import { runTask } from '@slotmesh/machine/internal';
 import type { InfoField } from '@slotmesh/metrics';
 import type { Config } from '../config/config.ts';
+import { Downloads } from '../persistence/aof/downloads.ts';
 import { type Steps, waitFor } from '../persistence/aof/steps.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import { fileFailureText } from '../runtime/error-text.ts';
 import type { FileDone, FolderEntry, Host, Log } from '../runtime/host.ts';
 import type { DataWatcher } from '../runtime/instruments.ts';
 import { fromAppendOnly } from './appended-writes.ts';
-import { Downloads } from './downloads.ts';
 import { Draft } from './draft.ts';
 import {
   beyondBound,

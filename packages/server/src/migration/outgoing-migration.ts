@@ -8,8 +8,9 @@ import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { Config } from '../config/config.ts';
 import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
+import { nodeCredentials } from '../security/node-login.ts';
 import { replicationPort } from '../security/node-ports.ts';
-import { connectToMember, type ExpectedPeer, nodeCredentials } from '../security/peer-check.ts';
+import { connectToMember, type ExpectedPeer } from '../security/peer-check.ts';
 
 const RECONNECT_MS = 500;
 /** A target that answers nothing for so long has to be connected again. */

@@ -57,6 +57,7 @@ export interface PersistenceParts {
   /** Files name the migrations whose keys they have. */
   readonly migrations: () => Pick<CommandProcessor['moves']['shardImports'], 'list' | 'replace'>;
   readonly importState: () => CommandProcessor['dataset']['importState'];
+  readonly streamTime?: () => CommandProcessor['dataset']['streamTime'];
   readonly receipts: () => CommandProcessor['dataset']['receipts'];
   /** The data file, absolute; '' = none. */
   readonly path: () => string;
@@ -168,6 +169,7 @@ export class Persistence implements PersistencePort {
       code: lua().loadCode(),
       takeSlotImports: (imports) => this.#parts.migrations().replace(imports),
       takeImportRecord: (text) => this.#parts.importState().set(text),
+      takeStreamTime: (text) => this.#parts.streamTime?.().set(text),
       takeReceipts: (messages) => this.#parts.receipts().replace(messages),
     });
     return this.#loader;
@@ -330,6 +332,7 @@ export class Persistence implements PersistencePort {
       scripts: lua().scriptCodes,
       slotImports: migrations().list(),
       importRecord: this.#parts.importState().text,
+      streamTime: this.#parts.streamTime?.().text ?? '',
       receipts: this.#parts.receipts().snapshot(),
       memory: keyspace.snapshotMemory,
     });
@@ -347,6 +350,7 @@ export class Persistence implements PersistencePort {
       scripts: content.data ? lua().scriptCodes : [],
       slotImports: this.#parts.migrations().list(),
       importRecord: this.#parts.importState().text,
+      streamTime: this.#parts.streamTime?.().text ?? '',
       receipts: content.data ? this.#parts.receipts().snapshot() : [],
       format: content.format,
       compression: config.isOn('rdbcompression'),

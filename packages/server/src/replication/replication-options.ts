@@ -5,8 +5,8 @@ import type { ReplicationOptions } from '@slotmesh/replication';
 import { IMPORT_EXTENSION } from '@slotmesh/slot-migration/internal';
 import type { Config } from '../config/config.ts';
 import { backlogBytes } from '../config/memory-sizes.ts';
+import { nodePassword } from '../security/node-login.ts';
 import { replicaPort } from '../security/node-ports.ts';
-import { nodePassword } from '../security/peer-check.ts';
 
 /** Between two attempts to reach the primary. */
 const RECONNECT_MS = 1000;
@@ -60,7 +60,9 @@ export function replicationOptions(
     goodReplicaLagMs: config.number('min-replicas-max-lag') * 1000,
     reconnectMs: RECONNECT_MS,
     user: config.text('masteruser') || null,
-    password: nodePassword(config) || null,
+    get password() {
+      return nodePassword(config) || null;
+    },
     announcePort: replicaPort(config),
     announceHost: config.text('replica-announce-ip') || null,
     get announceNodeId() {

@@ -8,7 +8,8 @@ import type {
   ReplicationInput,
 } from '@slotmesh/replication/internal';
 import { fileFailureText } from '../runtime/error-text.ts';
-import { type ExpectedPeer, nodeCredentials } from '../security/peer-check.ts';
+import { nodeCredentials } from '../security/node-login.ts';
+import type { ExpectedPeer } from '../security/peer-check.ts';
 import type { LinkLog } from './link-log.ts';
 import { printable } from './notices.ts';
 import type { OwnPosition } from './own-position.ts';

@@ -103,6 +103,8 @@ export interface TlsPeer {
   readonly commonName?: string;
   /** The URIs among the alternative names of its certificate. */
   readonly uris: readonly string[];
+  /** A hash of its certificate. @internal */
+  readonly fingerprint?: string;
   /** The pre-shared key that it has used in place of a certificate. */
   readonly secret?: string;
 }
@@ -214,6 +216,8 @@ export type FileDone = (failure: FileFailure | null) => void;
 export interface HostFolders {
   /** The files of a folder, without its subfolders; null if there is no such folder. Blocks. Throws a {@link FileFailure}. */
   list(folder: string): readonly FolderEntry[] | null;
+  /** Of the disk that has this folder. Blocks. Null or missing if that is unknown. @internal */
+  space?(folder: string): { readonly totalBytes: number; readonly freeBytes: number } | null;
   /** Creates a folder in an existing one, durably. The folder may exist already. */
   create(folder: string, done: FileDone): void;
   /** Renames a file, durably. Replaces a file that has the new name. After a failure the file may have either name. */

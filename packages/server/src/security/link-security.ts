@@ -17,6 +17,7 @@ import type { Connection, ConnectionTarget, Host, Log, Service, Timer } from '..
 import { RepeatFilter } from '../runtime/repeat-filter.ts';
 import { StartError } from '../runtime/start-error.ts';
 import { NodeLinks } from './node-links.ts';
+import { connectAsNode } from './node-login.ts';
 import { clusterPortsProblem } from './node-ports.ts';
 import { NO_SECRET, NO_SECRETS, parseSecrets, type Secrets } from './secrets.ts';
 
@@ -222,6 +223,41 @@ export class LinkSecurity {
         listen: (services) => network.listen(services),
       },
     };
+  }
+
+  /** The same for links on which this node acts in its own name. Those of MIGRATE act for a client. @internal */
+  hostOfNode(tlsSwitch: TlsSwitch): Host {
+    const { config } = this.#parts;
+    const host = this.hostFor(tlsSwitch);
+    const { network } = host;
+    const connect: Host['network']['connect'] = (target, handler) => {
+      const isProven =
+        this.#secrets[0] !== NO_SECRET || (config.isOn('tls-cluster') && config.isOn(tlsSwitch));
+      return isProven && config.isOn('cluster-enabled')
+        ? connectAsNode((inner) => network.connect(target, inner), handler)
+        : network.connect(target, handler);
+    };
+    return { ...host, network: { ...network, connect } };
+  }
+
+  /** Whether other nodes need no password to log in here. @internal */
+  get provesNodes(): boolean {
+    const { config } = this.#parts;
+    return (
+      this.#secrets[0] !== NO_SECRET ||
+      (config.isOn('tls-cluster') && config.isOn('tls-replication'))
+    );
+  }
+
+  /**
+   * Whether a client has the secret, or the certificate of an open link of the bus. The authority alone proves nothing, because it may
+   * sign the certificates of applications too.
+   * @internal
+   */
+  isOfNode({ tls }: Connection): boolean {
+    if (tls === undefined || !this.#parts.config.isOn('cluster-enabled')) return false;
+    if (tls.secret !== undefined) return this.#secrets.includes(tls.secret);
+    return tls.fingerprint !== undefined && this.#links.hasCertificate(tls.fingerprint);
   }
 
   #protect({ host, port }: ConnectionTarget, tlsSwitch: TlsSwitch): ConnectionTarget {

@@ -42,6 +42,11 @@ export class NodeLinks {
     return new WatchedHandler(handler, () => this.#open.delete(connection));
   }
 
+  /** Whether the peer of an open link has presented this certificate. */
+  hasCertificate(fingerprint: string): boolean {
+    return [...this.#open.keys()].some(({ tls }) => tls?.fingerprint === fingerprint);
+  }
+
   /** The owners see these links end like any other, and open new ones. */
   closeAllBut(secrets: Secrets): void {
     for (const [connection, secret] of this.#open) {

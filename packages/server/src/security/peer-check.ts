@@ -20,7 +20,6 @@ import {
 } from '@slotmesh/resp';
 import { withoutArguments } from '@slotmesh/resp/internal';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
-import type { Config } from '../config/config.ts';
 import type {
   CloseReason,
   Connection,
@@ -59,18 +58,6 @@ export interface ExpectedPeer {
   accepted?(): void;
   /** Called before `onClosed` if the connection ends because of the check. */
   rejected(reason: string): void;
-}
-
-/** Nodes with `--join` are started alike, so their own password stands in for `masterauth`. */
-export function nodePassword(config: Config): string {
-  return config.text('masterauth') || (config.text('slotmesh-join') && config.text('requirepass'));
-}
-
-/** The arguments of AUTH with which a node logs in at others. */
-export function nodeCredentials(config: Config): string[] {
-  const password = nodePassword(config);
-  const user = config.text('masteruser');
-  return password === '' ? [] : user === '' ? [password] : [user, password];
 }
 
 /** As `network.connect`, but `onOpened` is called only for the expected peer. Nothing may be written before that. */

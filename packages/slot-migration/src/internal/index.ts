@@ -34,6 +34,13 @@ export {
   type ImportRecord,
   parseImportRecord,
 } from '../import/record.ts';
+export {
+  formatNoteSlots,
+  formatRewindSource,
+  parseNoteSlots,
+  type RewindSource,
+  rewindOf,
+} from '../import/rewind-words.ts';
 export { indexChangeOf } from '../import/search-commands.ts';
 export { entryIn, isReached, ownEntryOf } from '../plan/cluster-view.ts';
 export { groupSteps, withoutKeys } from '../plan/fix.ts';

@@ -2,7 +2,7 @@
 
 import { DEFAULT_USER } from '@slotmesh/acl';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isReceiptNote, isUpstashName } from '@slotmesh/resp/internal';
+import { isReceiptNote, isTimeNote, isUpstashName } from '@slotmesh/resp/internal';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.ts';
 import { SYNTAX_ERROR, WRONG_PASS } from '../../data/errors.ts';
@@ -36,11 +36,13 @@ export function pingCommand(context: CommandContext, args: Arguments, reply: Rep
 
 export function echoCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const { session, server } = context;
-  // Receipts and the record of an import come from the primary, and go on to the append-only file.
+  // Receipts, times and the record of an import come from the primary, and go on to the append-only file.
   if (session.isPrimaryLink && server.ports.cluster !== null) {
     const isReceipt = isReceiptNote(args);
     if (isReceipt) server.receipts.table.apply(args.buffer, args.starts[1], args.ends[1]);
-    context.dirty = isReceipt ? belongsInFile(args) : server.importState.readNote(args);
+    const isTime = isTimeNote(args);
+    if (isTime) server.streamTime.read(args);
+    context.dirty = isTime || (isReceipt ? belongsInFile(args) : server.importState.readNote(args));
   }
   reply.bulk(args.buffer, args.starts[1], args.ends[1]);
 }
@@ -84,6 +86,13 @@ export function resetCommand(context: CommandContext, _args: Arguments, reply: R
 }
 
 export function authCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  const { session } = context;
+  if (isNodeLogin(args) && session.transport.isOfNode?.()) context.server.access.admitNode(session);
+  // A node also sends its password, which earlier releases need.
+  if (session.isProvenNode) {
+    reply.simple('OK');
+    return;
+  }
   if (args.count > 3) {
     context.error(SYNTAX_ERROR);
     return;
@@ -97,6 +106,11 @@ export function authCommand(context: CommandContext, args: Arguments, reply: Rep
   }
   const user = args.count === 3 ? latin1Of(args, 1) : DEFAULT_USER;
   if (logIn(context, args, user, args.count - 1)) reply.simple('OK');
+}
+
+/** Other servers answer `AUTH NODE BY LINK` with a syntax error, and count no failed login. */
+function isNodeLogin(args: Arguments): boolean {
+  return args.count === 4 && ['NODE', 'BY', 'LINK'].every((word, i) => isWord(args, i + 1, word));
 }
 
 /** False: the client has got an error. */

@@ -5,7 +5,12 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Of } from '../../bytes/bytes.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
-import { awaitDefinitions } from '../../engine/definitions.ts';
+import {
+  awaitDefinitions,
+  noteUsersInFile,
+  sharedDefinitions,
+  storedSettings,
+} from '../../engine/definitions.ts';
 import { replyWithTexts } from './acl.ts';
 
 const NO_FILE =
@@ -24,8 +29,22 @@ export const aclSetuserCommand: CommandHandler = (context, args, reply) => {
   const bytes = userBytes(rules, access.users.get(name) === undefined ? name : null);
   const refusal = clientBudget.sharedRefusal(access.countedGrowth(bytes), 'these rules');
   if (refusal !== null) context.error(refusal);
-  else if (change(context, () => access.users.set(name, rules))) reply.simple('OK');
+  else if (change(context, () => isRepeated(context, name, rules) || access.users.set(name, rules)))
+    reply.simple('OK');
 };
+
+/** Tools send a change to every node. One that has arrived from the cluster must not miss its password, or add its selector twice. */
+function isRepeated(context: CommandContext, name: string, rules: readonly string[]): boolean {
+  const { users } = context.server.access;
+  const former = sharedDefinitions(context, 'users')?.formerText?.(name) ?? null;
+  if (former === null) return false;
+  try {
+    return users.build(name, [...former.split(' '), ...rules]).line === users.get(name)?.line;
+  } catch (error) {
+    if (!(error instanceof AclError)) throw error;
+    return false;
+  }
+}
 
 export const aclDeluserCommand: CommandHandler = (context, args, reply) => {
   const { users } = context.server.access;
@@ -42,14 +61,19 @@ export const aclDeluserCommand: CommandHandler = (context, args, reply) => {
 export const aclLoadCommand: CommandHandler = (context, _args, reply) => {
   const { file } = context.server.ports.auth;
   if (!file) context.error(NO_FILE);
-  else if (change(context, () => file.load(), `. ${NOT_LOADED}`)) reply.simple('OK');
+  else if (change(context, () => file.load(), `. ${NOT_LOADED}`)) {
+    noteUsersInFile(context);
+    reply.simple('OK');
+  }
 };
 
 export const aclSaveCommand: CommandHandler = (context, _args, reply) => {
   const { file } = context.server.ports.auth;
   const failure = file?.save();
-  if (failure === undefined) context.error(NO_FILE);
-  else if (failure !== null)
+  if (failure === null) noteUsersInFile(context);
+  // A cluster that stores its users has saved each change before its reply.
+  if (failure === undefined && storedSettings(context) === null) context.error(NO_FILE);
+  else if (typeof failure === 'string')
     context.error(`ERR There was an error trying to save the ACLs: ${failure}`);
   else reply.simple('OK');
 };

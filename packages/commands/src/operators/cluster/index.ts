@@ -40,8 +40,10 @@ import {
 } from './cluster-views.ts';
 import { clusterDurableCommand } from './durable.ts';
 import { clusterEventsCommand } from './events.ts';
+import { clusterHistoryCommand } from './history.ts';
 import { clusterImportCommand } from './import/import.ts';
 import { clusterSetslotCommand } from './set-slot.ts';
+import { clusterSettingsCommand } from './settings.ts';
 import { clusterSingleShardCommand } from './single-shard.ts';
 import {
   clusterCancelslotmigrationsCommand,
@@ -77,6 +79,7 @@ export const CLUSTER: FamilyHandlers<'cluster'> = {
   'cluster|getkeysinslot': clusterGetkeysinslotCommand,
   'cluster|getslotmigrations': clusterGetslotmigrationsCommand,
   'cluster|help': clusterHelpCommand,
+  'cluster|history': clusterHistoryCommand,
   'cluster|info': clusterInfoCommand,
   'cluster|keyslot': clusterKeyslotCommand,
   'cluster|links': clusterLinksCommand,
@@ -93,6 +96,7 @@ export const CLUSTER: FamilyHandlers<'cluster'> = {
   'cluster|saveconfig': clusterSaveconfigCommand,
   'cluster|set-config-epoch': clusterSetConfigEpochCommand,
   'cluster|setslot': clusterSetslotCommand,
+  'cluster|settings': clusterSettingsCommand,
   'cluster|shards': clusterShardsCommand,
   'cluster|single-shard': clusterSingleShardCommand,
   'cluster|slaves': clusterSlavesCommand,

@@ -6,8 +6,14 @@ import { latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
 import { patternAt } from '../../data/argument-readers.ts';
 import { LOADING, SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
-import { awaitDefinitions } from '../../engine/definitions.ts';
+import { awaitDefinitions, awaitSettings, storedSettings } from '../../engine/definitions.ts';
 import { lookupOf } from '../../services/settings.ts';
+
+/** As the first pair of CONFIG SET, with the value `cluster`, it has the cluster store the others. So that takes no further right.
+ * The value `cluster-only` refuses directives that belong to each node. */
+const SCOPE = 'slotmesh-scope';
+/** The reply to it if some of the directives belong to each node. */
+const PARTLY = 'PARTLY';
 
 /** A BOM at the start of a value is part of it. */
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -102,15 +108,26 @@ export function configSetCommand(
   // Directives hold text. Decoding would change other bytes, and a changed password locks its clients out.
   const binary = pairs.find((_, i) => !isText(args, 3 + 2 * i));
   const { config } = context.server.ports;
+  const isForCluster =
+    pairs.length > 1 && pairs[0][0] === SCOPE && /^cluster(-only)?$/.test(pairs[0][1]);
+  const stored = isForCluster ? storedSettings(context) : null;
+  const names = pairs[0][1] === 'cluster-only' ? pairs.slice(1).map(([name]) => name) : [];
+  const refusal = stored && (stored.refusal ?? stored.problemOf(names));
+  if (refusal) {
+    context.error(`ERR ${refusal}`);
+    return;
+  }
+  if (stored !== null) pairs.shift();
   const outcome =
     binary === undefined
-      ? config.set(pairs, context.session.isLocal)
+      ? (stored ?? config).set(pairs, context.session.isLocal)
       : ({ kind: 'failed', name: binary[0], reason: 'the value is not UTF-8 text' } as const);
   switch (outcome.kind) {
     case 'ok':
       context.server.readSettings();
       if (pairs.some(([name]) => /^requirepass$/i.test(name))) awaitDefinitions(context, 'users');
-      reply.simple('OK');
+      if (stored !== null) awaitSettings(context);
+      reply.simple(stored?.problemOf(pairs.map(([name]) => name)) ? PARTLY : 'OK');
       return;
     case 'unknown':
       context.error(`ERR Unknown option or number of arguments for CONFIG SET - '${outcome.name}'`);
@@ -140,9 +157,13 @@ export function rewriteConfig(
     case 'ok':
       reply.simple('OK');
       return;
-    case 'noFile':
-      context.error('ERR The server is running without a config file');
+    case 'noFile': {
+      const unsaved = storedSettings(context)?.unsaved();
+      const more = unsaved ? `, and the cluster has not stored ${unsaved.join(', ')}` : '';
+      if (unsaved?.length === 0) reply.simple('OK');
+      else context.error(`ERR The server is running without a config file${more}`);
       return;
+    }
     case 'failed':
       context.error(`ERR Rewriting config file: ${outcome.reason}`);
   }

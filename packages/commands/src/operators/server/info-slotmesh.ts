@@ -42,6 +42,8 @@ function clusterFields(
     ['import_active', importState.isActive ? 1 : 0],
   ];
   if (cluster.singleShard?.hasDatabases) fields.push(['single_shard_databases', 1]);
+  fields.push(['cluster_settings_storable', Number(cluster.definitions?.isStorable ?? false)]);
+  fields.push(...(ports.appendOnly?.history?.fields() ?? []));
   const position = ports.replication?.positionText;
   if (position !== undefined) fields.push(['copy_position', position]);
   if (importState.text !== '') fields.push(['import_record', importState.text]);

@@ -7,6 +7,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { ReplicationFeed } from '../../ports/replication-port.ts';
 import type { KeyPositions } from './key-positions.ts';
+import type { StreamTime } from './stream-time.ts';
 
 /** Bits of a mask. The first two have the values of `redis.REPL_AOF` and `redis.REPL_REPLICA`. */
 export const Sink = { file: 1, replicas: 2, migration: 4, all: 7 } as const;
@@ -36,6 +37,8 @@ export class ChangeFeed {
   #isUnitInFile = false;
   /** No sink gets anything, because the commands of a file are being replayed. */
   isSuspended = false;
+  /** Gives the notes that precede writes. */
+  time: StreamTime | null = null;
 
   constructor(
     keys: KeyPositions,
@@ -68,8 +71,21 @@ export class ChangeFeed {
 
   /** Feeds a command that stands alone. */
   send(sinks: number, database: number, command: Arguments): void {
+    if ((sinks & STORED) === STORED) this.#noteTime();
     this.#send(sinks & this.#activeSinks, database, command);
     if (this.#keys.isActive && (sinks & STORED) !== 0) this.#keys.noteFed(command, true);
+  }
+
+  /** A note never stands inside a unit. */
+  #noteTime(): void {
+    const note = this.#isFraming ? null : this.time?.due();
+    if (note) this.#send(STORED & this.#activeSinks, ANY_DATABASE, note);
+  }
+
+  /** To be called regularly, between commands. */
+  tick(): void {
+    const note = this.#isFraming || !this.isActive ? null : this.time?.dueWhileIdle();
+    if (note) this.#send(STORED & this.#activeSinks, ANY_DATABASE, note);
   }
 
   #send(chosen: number, database: number, command: Arguments): void {
@@ -81,6 +97,8 @@ export class ChangeFeed {
   /** Feeds a command of a unit. `isLast`: no other follows before {@link endUnit}. */
   add(sinks: number, database: number, command: Arguments, isLast: boolean): void {
     const chosen = sinks & this.#activeSinks;
+    // A write may follow a published message in its unit.
+    if ((sinks & Sink.replicas) !== 0 && (!isLast || (sinks & Sink.file) !== 0)) this.#noteTime();
     if ((chosen & Sink.file) !== 0) this.#isUnitInFile = true;
     if (this.#keys.isActive && (chosen & STORED) !== 0) this.#keys.noteFed(command, false);
     if (isLast && !this.#isFraming) {
@@ -96,6 +114,7 @@ export class ChangeFeed {
   /** The unit will have several commands for these sinks, so its first one need not be held. */
   frameUnit(sinks: number): void {
     const chosen = sinks & this.#activeSinks;
+    if ((sinks & Sink.replicas) !== 0) this.#noteTime();
     this.#isFraming = true;
     if ((chosen & Sink.replicas) !== 0) this.#replicas.begin();
     if ((chosen & Sink.file) !== 0) this.#file.begin();

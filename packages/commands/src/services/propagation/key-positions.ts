@@ -12,7 +12,7 @@ import {
   findKeys,
 } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
-import { isReceiptNote } from '@slotmesh/resp/internal';
+import { isReceiptNote, isTimeNote } from '@slotmesh/resp/internal';
 
 /** With a hundred writes per fsync, one read in 160 waits for a key that it does not read. */
 const BUCKET_BITS = 14;
@@ -100,7 +100,7 @@ export class KeyPositions {
   /** A command was fed. `isAlone`: outside of every unit. Receipts and published messages change no key. */
   noteFed(args: Arguments, isAlone: boolean): void {
     this.#hasFed ||= !isAlone;
-    if (isReceiptNote(args)) return;
+    if (isReceiptNote(args) || isTimeNote(args)) return;
     const command = this.#table.resolve(args);
     if (command !== null && (command.flags & CommandFlag.pubsub || command.fullName === 'ping'))
       return;

@@ -74,6 +74,7 @@ export const DATA_DIRECTIVES = [
   directive('aof-timestamp-enabled', bool('no'), { used }),
   directive('aof-disable-auto-gc', bool('no'), { used }),
   directive('slotmesh-aof-history-seconds', integer(0, 0, INT_MAX), { used }),
+  directive('slotmesh-aof-history-disk-percent', integer(100, 1, 100), { used }),
   directive('slotmesh-lost-writes-max-size', memoryOrAuto(), { used }),
 
   directive('maxmemory', memory(MEMORY.maxMemoryBytes, 0, ULONG_MAX), { used }),

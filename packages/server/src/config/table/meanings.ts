@@ -179,7 +179,9 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     'aof-load-corrupt-tail-max-size':
       'How many damaged bytes may be cut off the end of a file that Redis or Valkey wrote.',
     'slotmesh-aof-history-seconds':
-      'How long the files that a rewrite has replaced are kept for [a restore](persistence.md#check-and-restore).',
+      'How long the files that a rewrite has replaced are kept for [a rewind](rewind.md) or [a restore](persistence.md#check-and-restore).',
+    'slotmesh-aof-history-disk-percent':
+      'The share of the disk that those files may take. They also go when the disk is nearly full.',
     'aof-disable-auto-gc': 'For tests: never deletes the files that a rewrite has replaced.',
   },
   Replication: {

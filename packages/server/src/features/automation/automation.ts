@@ -10,6 +10,7 @@ import { type ClusterRecord, parseHello, parseRecord } from '@slotmesh/operator/
 import { NO_NODE } from '@slotmesh/topology';
 import type { SelfManagement } from '../../cluster/feature-ports.ts';
 import type { ClusterFeature } from '../../cluster/features.ts';
+import { hasValidPassword } from '../../security/node-login.ts';
 import { IgnoredFlags } from './ignored-flags.ts';
 import { Joining } from './joining.ts';
 import { protectLastCopy } from './last-copy.ts';
@@ -257,7 +258,7 @@ export class Automation implements ClusterFeature, SelfManagement {
 
   fields(): InfoField[] {
     const { record, recordText } = this.#membership;
-    const { notReadyReason } = this.#parts.server;
+    const { notReadyReason, security, config } = this.#parts.server;
     const own: InfoField[] = [
       ['join_state', this.#state],
       ['join_ready', Number(notReadyReason === null)],
@@ -266,6 +267,7 @@ export class Automation implements ClusterFeature, SelfManagement {
       ['join_steward', Number(this.#stewardship.isSteward)],
       ['join_not_ready_reason', notReadyReason ?? ''],
       ['join_ignored_flags', this.#ignoredFlags.text],
+      ['join_can_log_in', Number(security.provesNodes || hasValidPassword(config))],
     ];
     if (record === null) return own;
     return [

@@ -4,7 +4,7 @@ import { AdminError, type AdminTask } from '@slotmesh/operator';
 import { type Access, type Round, TaskRunner } from '@slotmesh/operator/internal';
 import { MigrationError, PlanError } from '@slotmesh/slot-migration';
 import type { Timer } from '../../runtime/host.ts';
-import { nodeCredentials } from '../../security/peer-check.ts';
+import { nodeCredentials } from '../../security/node-login.ts';
 import type { AutomationParts } from './parts.ts';
 
 /** The pause between two rounds grows with the time for which nothing has changed. */
@@ -93,7 +93,7 @@ export class Rounds {
       this.#login = login;
       this.#runner = new TaskRunner({
         ...access,
-        host: security.hostFor('tls-cluster'),
+        host: security.hostOfNode('tls-cluster'),
         credentials: words.length === 0 ? undefined : { user, password },
         clientName: 'slotmesh-automation',
       });

@@ -1,13 +1,16 @@
-// Users and libraries of functions that are the same on all nodes: `cluster-sync-users` and `cluster-sync-functions`. This file turns
-// each kind on and off, and connects it to the bus. entries.ts has the rules, exchange.ts the protocol.
+// Users, libraries of functions and settings that are the same on all nodes: all three in a cluster that stores them, or else by
+// `cluster-sync-users` and `cluster-sync-functions`. This file turns each kind on and off, and connects it to the bus. entries.ts has
+// the rules, exchange.ts the protocol.
 
-import type { DefinitionKind, DefinitionStore, DefinitionsPort, Session } from '@slotmesh/commands';
+import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import type { DefinitionStore, DefinitionsPort, Session } from '@slotmesh/commands';
 import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { InfoField } from '@slotmesh/metrics';
 import { NO_NODE, StatusBit } from '@slotmesh/topology';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { ClusterFeature } from '../../cluster/features.ts';
 import type { Config } from '../../config/config.ts';
+import { STORE_HISTORY } from '../../config/presets.ts';
 import type { DirectiveName } from '../../config/table/names.ts';
 import type { HeldReplies } from '../../replies/position-waits.ts';
 import type { ReplyBarrier, ReplySource } from '../../replies/reply-barrier.ts';
@@ -18,14 +21,23 @@ import type { Host, Log } from '../../runtime/host.ts';
 import { newRandom } from '../../runtime/random.ts';
 import { ReplacedFile } from '../../runtime/replaced-file.ts';
 import { StartError } from '../../runtime/start-error.ts';
+import type { LinkSecurity } from '../../security/link-security.ts';
+import { ClusterSettings } from './cluster-settings.ts';
 import type { Entry } from './entries.ts';
+import type { Edits } from './flag-edits.ts';
 import { decodeMessage, encodeMessage, formatFile, parseFile } from './formats.ts';
+import { SettingStore } from './setting-store.ts';
 import { SYNC_DIRECTIVES } from './settings.ts';
-import { type Membership, SyncedDefinitions } from './synced-definitions.ts';
+import { StoredState } from './stored-state.ts';
+import { type Membership, SyncedDefinitions, type SyncedKind } from './synced-definitions.ts';
 import { UserStore } from './user-store.ts';
 
-/** The index of a kind is the type of its messages. */
-const DEFINITION_KINDS: readonly DefinitionKind[] = ['users', 'functions'];
+const MESSAGE_TYPES: Readonly<Record<SyncedKind, number>> = {
+  users: 0,
+  functions: 1,
+  settings: 10,
+};
+const DEFINITION_KINDS = Object.keys(MESSAGE_TYPES) as readonly SyncedKind[];
 
 /** A node that reaches no majority serves with the definitions that it has after this time, so that an operator can log in. */
 const COMPARE_MS_MAX = 5000;
@@ -38,6 +50,7 @@ export interface DefinitionSyncParts {
     readonly guard: Guard;
     readonly heartbeat: Heartbeat;
     readonly processor: CommandProcessor;
+    readonly security: LinkSecurity;
     path(directive: DirectiveName): string;
   };
   readonly cluster: ClusterNode;
@@ -46,29 +59,37 @@ export interface DefinitionSyncParts {
 
 export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsPort, Membership {
   readonly task = 'comparing users and functions';
-  readonly messageTypes: readonly number[] = [...DEFINITION_KINDS.keys()];
+  readonly messageTypes: readonly number[] = Object.values(MESSAGE_TYPES);
   isComparing = false;
+  readonly settings: ClusterSettings;
+  readonly #stored: StoredState;
   readonly #parts: DefinitionSyncParts;
   readonly #config: Config;
   /** That of nodes.conf. */
   readonly #tablePath: string;
-  readonly #stores: Readonly<Record<DefinitionKind, DefinitionStore>>;
-  readonly #synced = new Map<DefinitionKind, SyncedDefinitions>();
+  readonly #stores: Readonly<Record<SyncedKind, DefinitionStore> & { settings: SettingStore }>;
+  readonly #synced = new Map<SyncedKind, SyncedDefinitions>();
   /** A file outlasts the setting, so that it never has two writers. */
-  readonly #files = new Map<DefinitionKind, ReplacedFile>();
+  readonly #files = new Map<SyncedKind, ReplacedFile>();
   #compareUntilMs: number = Number.POSITIVE_INFINITY;
   #isAwake = false;
   #isClosed = false;
 
   constructor(parts: DefinitionSyncParts) {
-    const { server, barrier } = parts;
+    const { host, log, server, barrier } = parts;
+    const { config } = server;
     this.#parts = parts;
-    this.#config = server.config;
+    this.#config = config;
     this.#tablePath = server.path('cluster-config-file');
-    this.#stores = {
-      users: new UserStore(server.config.users, () => this.shared('users')),
-      functions: server.processor.libraryStore(),
-    };
+    const users = new UserStore(config.users, () => this.shared('users'));
+    const settings = new SettingStore(config, () => server.processor.readSettings());
+    this.#stores = { users, functions: server.processor.libraryStore(), settings };
+    this.#stored = new StoredState({ host, log, config, users, path: `${this.#tablePath}.flags` });
+    this.settings = new ClusterSettings({
+      ...{ config, store: settings, wallMs: () => host.time.wallMs() },
+      synced: () => this.shared('settings'),
+      begin: () => this.#beginStoring(),
+    });
     barrier.add(this);
   }
 
@@ -77,15 +98,20 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   /** Reads the files, and loads their users. To be called before clients can connect. @throws StartError */
   open(): void {
     const { log, server } = this.#parts;
+    const stored = this.#stored;
+    stored.open();
+    if (stored.keepsHistoryAlone) this.#keepHistory();
     for (const kind of DEFINITION_KINDS) {
-      if (this.#isOn(kind)) this.#turnOn(kind, this.#read(kind));
+      const edits = kind === 'functions' ? undefined : stored.edits[kind];
+      if (this.#isOn(kind)) this.#turnOn(kind, this.#read(kind), edits);
       else if (this.#isInUse(kind)) {
-        log.warning(`cluster-sync-${kind} is no, so ${this.#pathOf(kind)} is emptied`);
+        const cause = kind === 'settings' ? 'No settings are stored' : `cluster-sync-${kind} is no`;
+        log.warning(`${cause}, so ${this.#pathOf(kind)} is emptied`);
         this.#turnOff(kind);
       }
     }
     this.isComparing = this.#synced.size > 0 && this.members().length > 0;
-    for (const synced of this.#synced.values()) synced.update();
+    this.#updateAll();
     if (this.isComparing) server.processor.stateChanged();
     this.#config.onChange(SYNC_DIRECTIVES, () => this.#settingsChanged());
   }
@@ -113,26 +139,27 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     return null;
   }
 
-  #isOn(kind: DefinitionKind): boolean {
-    return this.#config.isOn(`cluster-sync-${kind}`);
+  #isOn(kind: SyncedKind): boolean {
+    return this.#stored.isOn || (kind !== 'settings' && this.#config.isOn(`cluster-sync-${kind}`));
   }
 
-  #turnOn(kind: DefinitionKind, entries: readonly Entry[]): void {
-    const { host, log, cluster } = this.#parts;
+  #turnOn(kind: SyncedKind, entries: readonly Entry[], edits?: Edits): void {
+    const { host, log, cluster, server } = this.#parts;
     const synced = new SyncedDefinitions({
-      ...{ kind, host, log, entries, store: this.#stores[kind], file: this.#fileOf(kind) },
+      ...{ kind, host, log, entries, edits, store: this.#stores[kind], file: this.#fileOf(kind) },
       // A write would move the offset by which such a primary compares itself with its replicas.
-      mayApply: () => kind === 'users' || (!this.isComparing && !cluster.core.withholdsData),
+      mayApply: () => kind !== 'functions' || (!this.isComparing && !cluster.core.withholdsData),
       membership: this,
       send: (member, message) =>
-        cluster.sendTo(member, DEFINITION_KINDS.indexOf(kind), encodeMessage(message)),
+        server.security.isBusProtected &&
+        cluster.sendTo(member, MESSAGE_TYPES[kind], encodeMessage(message)),
       wake: () => this.#wake(),
     });
     this.#synced.set(kind, synced);
   }
 
   /** Changes are not recorded any more. So the entries must go: later they would bring back what is deleted meanwhile. */
-  #turnOff(kind: DefinitionKind): void {
+  #turnOff(kind: SyncedKind): void {
     const file = this.#fileOf(kind);
     this.#synced.get(kind)?.end();
     this.#synced.delete(kind);
@@ -145,13 +172,71 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     file.save();
   }
 
+  // ---- a cluster that stores them ----------------------------------------------------------------------------------
+
+  /** This node takes part in a founding. */
+  founding(): void {
+    const config = this.#config;
+    const preset = config.text('slotmesh-preset');
+    if (preset === 'none' || this.#stored.isOn) return;
+    const given = [...this.#stored.declared.settings].filter(([, value]) => value !== null);
+    if (this.isStorable) this.settings.begin(given.map(([name]) => name));
+    if (preset !== 'store') return;
+    if (!this.#stored.isOn) this.#stored.setMark('history');
+    for (const [name, value] of this.#keepHistory()) this.settings.record(name, value, 'preset');
+  }
+
+  /** A directive that keeps users or functions apart rules the storing out. */
+  get isStorable(): boolean {
+    const config = this.#config;
+    const isWanted = SYNC_DIRECTIVES.every((name) => config.isOn(name) || !config.isGiven(name));
+    return isWanted && this.#parts.server.security.isBusProtected;
+  }
+
+  /** Returns what it has set: nothing that the operator has given. */
+  #keepHistory(): typeof STORE_HISTORY {
+    const pairs = STORE_HISTORY.filter(([name]) => !this.#config.isGiven(name));
+    this.#config.set(pairs);
+    this.#parts.server.processor.readSettings();
+    return pairs;
+  }
+
+  #beginStoring(): string | null {
+    const { log, server } = this.#parts;
+    if (!server.security.isBusProtected) {
+      return 'Storing users and settings needs a protected bus: set slotmesh-secret-file or tls-cluster';
+    }
+    // A failed save is repeated, and until then the other nodes remind this one.
+    this.#stored.setMark('stored');
+    log.notice('The cluster stores its users, functions and settings');
+    this.#settingsChanged();
+    return null;
+  }
+
+  /** A node that is reset must not bring its settings to its next cluster. */
+  execute(
+    command: OperatorCommand,
+    carryOut: (command: OperatorCommand) => OperatorOutcome,
+  ): OperatorOutcome {
+    const outcome = carryOut(command);
+    if (command.kind !== 'reset' || !outcome.ok) return outcome;
+    this.#stored.setMark(null);
+    for (const kind of this.#synced.keys()) if (!this.#isOn(kind)) this.#turnOff(kind);
+    this.#stores.settings.applied.clear();
+    return outcome;
+  }
+
+  written(kinds: readonly ('users' | 'settings')[]): void {
+    this.#stored.written(kinds);
+  }
+
   // ---- files -------------------------------------------------------------------------------------------------------
 
-  #pathOf(kind: DefinitionKind): string {
+  #pathOf(kind: SyncedKind): string {
     return `${this.#tablePath}.${kind}`;
   }
 
-  #fileOf(kind: DefinitionKind): ReplacedFile {
+  #fileOf(kind: SyncedKind): ReplacedFile {
     const { host } = this.#parts;
     const path = this.#pathOf(kind);
     const options = { previousPath: `${path}.bak` };
@@ -161,7 +246,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   }
 
   /** @throws StartError */
-  #bytesOf(kind: DefinitionKind): Uint8Array | null {
+  #bytesOf(kind: SyncedKind): Uint8Array | null {
     const { files } = this.#parts.host;
     const path = this.#pathOf(kind);
     try {
@@ -172,12 +257,12 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     }
   }
 
-  #isInUse(kind: DefinitionKind): boolean {
+  #isInUse(kind: SyncedKind): boolean {
     const bytes = this.#bytesOf(kind);
     return bytes !== null && bytes.length > formatFile([]).length;
   }
 
-  #read(kind: DefinitionKind): readonly Entry[] {
+  #read(kind: SyncedKind): readonly Entry[] {
     const bytes = this.#bytesOf(kind);
     const entries = bytes === null ? [] : parseFile(bytes);
     if (typeof entries !== 'string') return entries;
@@ -216,7 +301,10 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   }
 
   receive(member: string, type: number, payload: Uint8Array): void {
-    const synced = this.shared(DEFINITION_KINDS[type]);
+    if (!this.#parts.server.security.isBusProtected) return;
+    if (type === MESSAGE_TYPES.settings && !this.#stored.isOn) this.#beginStoring();
+    const kind = DEFINITION_KINDS.find((one) => MESSAGE_TYPES[one] === type);
+    const synced = kind === undefined ? null : this.shared(kind);
     if (synced === null) return;
     const message = decodeMessage(payload);
     if (message === null) this.#parts.log.verbose(`Bad message about definitions from ${member}`);
@@ -244,6 +332,15 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
       else this.#turnOff(kind);
     }
     if (this.isComparing) this.#endComparison();
+    this.#stored.tick(!this.isComparing && [...this.#synced.values()].every((one) => one.isSaved));
+  }
+
+  /** A changed flag is a change of what the cluster has now, so it waits for the comparison. */
+  #updateAll(): void {
+    for (const synced of this.#synced.values()) {
+      if (!this.isComparing) synced.recordEdits();
+      synced.update();
+    }
   }
 
   #endComparison(): void {
@@ -254,13 +351,13 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
       log.warning('No majority has answered about users and functions. This node uses its own.');
     }
     this.isComparing = false;
-    for (const synced of this.#synced.values()) synced.update();
+    this.#updateAll();
     server.processor.stateChanged();
   }
 
   // ---- what commands ask -------------------------------------------------------------------------------------------
 
-  shared(kind: DefinitionKind): SyncedDefinitions | null {
+  shared(kind: SyncedKind): SyncedDefinitions | null {
     return this.#isOn(kind) ? (this.#synced.get(kind) ?? null) : null;
   }
 
@@ -287,6 +384,8 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
         [`cluster_${kind}_unconfirmed_nodes`, unconfirmed.join(',')],
         [`cluster_${kind}_left_out`, refusals.size],
       ];
+      if (kind === 'settings')
+        fields.push(['cluster_settings_differing', this.settings.differing.join(',')]);
       return saveError === null ? fields : [...fields, [`cluster_${kind}_save_error`, saveError]];
     });
   }

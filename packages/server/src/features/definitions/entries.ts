@@ -1,4 +1,4 @@
-// A definition is a user or a library of functions. Each node keeps one entry for each name, and the greater version wins wherever
+// A definition is a user, a library of functions or a setting. Each node keeps one entry for each name, and the greater version wins wherever
 // two meet. So the order in which nodes compare their tables does not matter.
 //
 // A version begins with the time at which the definition was created or deleted. A change keeps that time. So a deletion also beats
@@ -51,12 +51,15 @@ export class EntryTable {
   revision = 0;
   readonly #entries = new Map<string, Entry>();
   readonly #newId: () => number;
+  readonly #isNeverDeleted: boolean;
   #digest = 0n;
   #bytes = 0;
   #liveCount = 0;
 
-  constructor(newId: () => number) {
+  /** With `isNeverDeleted` each change counts as a creation, so the latest one wins. */
+  constructor(newId: () => number, isNeverDeleted = false) {
     this.#newId = newId;
+    this.#isNeverDeleted = isNeverDeleted;
   }
 
   /** Equal for equal tables. It is made of the random ids, so it reveals nothing about passwords. */
@@ -97,7 +100,8 @@ export class EntryTable {
   change(changes: Changes, nowMs: number): void {
     for (const [name, text] of changes) {
       const old = this.get(name);
-      const isChange = text !== null && old !== undefined && old.text !== null;
+      const isChange =
+        !this.#isNeverDeleted && text !== null && old !== undefined && old.text !== null;
       if (isChange) this.#create(name, text, old.bornMs, Math.max(nowMs, old.changedMs + 1));
       else this.#create(name, text, Math.max(nowMs, (old?.bornMs ?? ADOPTED) + 1), 0);
     }

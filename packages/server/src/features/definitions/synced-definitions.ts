@@ -8,7 +8,10 @@ import type { FileFailure, Host, Log } from '../../runtime/host.ts';
 import type { ReplacedFile } from '../../runtime/replaced-file.ts';
 import { type Changes, compareEntries, type Entry, EntryTable, ID_BYTES } from './entries.ts';
 import { Exchange, type Send } from './exchange.ts';
+import type { Edits } from './flag-edits.ts';
 import { type DefinitionMessage, formatFile } from './formats.ts';
+
+export type SyncedKind = DefinitionKind | 'settings';
 
 /** The reply to a change waits this long at most for members that answer but have not confirmed. */
 const CONFIRM_MS_MAX = 1000;
@@ -28,13 +31,15 @@ export interface Membership {
 }
 
 export interface SyncedDefinitionsParts {
-  readonly kind: DefinitionKind;
+  readonly kind: SyncedKind;
   readonly host: Host;
   readonly log: Log;
   readonly file: ReplacedFile;
   /** The content of the file. */
   readonly entries: readonly Entry[];
   readonly store: DefinitionStore;
+  /** What changed flags do. The store follows them at once, and the table when it is up to date: see `recordEdits`. */
+  readonly edits?: Edits | undefined;
   /** Whether the cluster's rules let this node change the store now. */
   readonly mayApply: () => boolean;
   readonly membership: Membership;
@@ -56,6 +61,7 @@ export class SyncedDefinitions implements SharedDefinitions {
   refusals: ReadonlyMap<string, string> = new Map();
   readonly #parts: SyncedDefinitionsParts;
   #held: Held[] = [];
+  #edits: Edits;
   /** The revisions of the table that the file was asked to save, and that the store has followed. */
   #savingRevision: number;
   #appliedRevision = -1;
@@ -67,7 +73,11 @@ export class SyncedDefinitions implements SharedDefinitions {
   constructor(parts: SyncedDefinitionsParts) {
     const { host, file, entries, send } = parts;
     this.#parts = parts;
-    this.table = new EntryTable(() => host.randomBytes(ID_BYTES).reduce((id, b) => 256 * id + b));
+    this.table = new EntryTable(
+      () => host.randomBytes(ID_BYTES).reduce((id, b) => 256 * id + b),
+      parts.kind === 'settings',
+    );
+    this.#edits = parts.edits ?? new Map();
     this.table.merge(entries);
     this.#savingRevision = this.table.revision;
     this.#writtenDigest = this.table.digest;
@@ -97,20 +107,57 @@ export class SyncedDefinitions implements SharedDefinitions {
     return this.table.get(name) !== undefined;
   }
 
-  record(changes: Changes): string | null {
-    const { kind, host, membership, wake } = this.#parts;
-    const { table, saveError } = this;
+  formerText(name: string): string | null {
+    return this.#parts.store.formerText?.(name) ?? null;
+  }
+
+  /** Why no change can be recorded now; null if one can. */
+  get refusal(): string | null {
+    const { kind, membership } = this.#parts;
+    const { saveError } = this;
     if (membership.isComparing)
       return `This node has not compared its ${kind} with the cluster yet`;
-    if (saveError !== null) return `This node cannot save the ${kind} of the cluster: ${saveError}`;
-    const limit = table.exceededLimit(changes);
-    if (limit !== null) return `cluster-sync-${kind} allows at most ${limit}`;
+    return saveError && `This node cannot save the ${kind} of the cluster: ${saveError}`;
+  }
+
+  record(changes: Changes): string | null {
+    const { refusal } = this;
+    if (refusal !== null) return refusal;
+    const limit = this.table.exceededLimit(changes);
+    if (limit !== null) return `cluster-sync-${this.#parts.kind} allows at most ${limit}`;
+    this.#change(changes);
+    return null;
+  }
+
+  /** Makes the changed flags changes of the cluster. */
+  recordEdits(): void {
+    const changes = [...this.#edited()].filter(
+      ([name, text]) => text !== this.table.get(name)?.text,
+    );
+    this.#edits = new Map();
+    if (changes.length > 0) this.#change(new Map(changes));
+  }
+
+  /** Whether the table is on the disk. */
+  get isSaved(): boolean {
+    const { file } = this.#parts;
+    return this.table.revision === this.#savingRevision && file.position <= file.savedPosition;
+  }
+
+  #edited(): Changes {
+    return new Map(
+      [...this.#edits].map(([name, edit]) => [name, edit(this.table.get(name)?.text)]),
+    );
+  }
+
+  #change(changes: Changes): void {
+    const { host, membership, wake } = this.#parts;
+    const { table } = this;
     this.followMembership();
     if (membership.isAlone) table.adopt(changes);
     else table.change(changes, Math.floor(host.time.wallMs()));
     this.#save();
     wake();
-    return null;
   }
 
   /** Has the replies to a change wait until it is saved here, and on the members that answer. */
@@ -177,7 +224,8 @@ export class SyncedDefinitions implements SharedDefinitions {
     const before = store.list();
     const tooLarge = this.#adopt(before);
     const newestFirst = table.all().sort((a, b) => compareEntries(b, a));
-    const refusals = store.apply(new Map(newestFirst.map(({ name, text }) => [name, text])));
+    const texts = newestFirst.map(({ name, text }) => [name, text] as const);
+    const refusals = store.apply(new Map([...texts, ...this.#edited()]));
     this.#report(before, new Map([...tooLarge, ...refusals]));
     this.#appliedRevision = table.revision;
     this.#appliedMs = nowMs;
@@ -200,6 +248,7 @@ export class SyncedDefinitions implements SharedDefinitions {
 
   #report(before: ReadonlyMap<string, string>, refusals: ReadonlyMap<string, string>): void {
     const { kind, store, log } = this.#parts;
+    const subject = kind === 'settings' ? 'The cluster' : `cluster-sync-${kind}`;
     const after = store.list();
     const groups = {
       added: [...after.keys()].filter((name) => !before.has(name)),
@@ -209,11 +258,11 @@ export class SyncedDefinitions implements SharedDefinitions {
       deleted: [...before.keys()].filter((name) => !after.has(name)),
     };
     for (const [verb, names] of Object.entries(groups)) {
-      if (names.length > 0) log.notice(`cluster-sync-${kind} has ${verb} ${listed(names)}`);
+      if (names.length > 0) log.notice(`${subject} has ${verb} ${listed(names)}`);
     }
     for (const [name, reason] of refusals) {
       if (this.refusals.has(name)) continue;
-      log.warning(`cluster-sync-${kind} leaves ${listed([name])} out: ${JSON.stringify(reason)}`);
+      log.warning(`${subject} leaves ${listed([name])} out: ${JSON.stringify(reason)}`);
     }
     this.refusals = refusals;
   }

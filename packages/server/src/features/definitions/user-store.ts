@@ -19,6 +19,8 @@ export class UserStore implements DefinitionStore {
   readonly isWritable = true;
   readonly #users: Users;
   #isApplying = false;
+  /** The text of each user before another node changed it last. */
+  readonly #former = new Map<string, string>();
 
   /** Every other change of `users` is recorded in `shared`, which may refuse it. */
   constructor(users: Users, shared: () => SharedDefinitions | null) {
@@ -26,6 +28,7 @@ export class UserStore implements DefinitionStore {
     users.beforeChange((changes) => {
       const definitions = this.#isApplying ? null : shared();
       if (definitions === null) return null;
+      for (const { name } of changes) this.#former.delete(name);
       return definitions.record(
         new Map(changes.map(({ name, user }) => [name, user && textOf(user)])),
       );
@@ -34,6 +37,20 @@ export class UserStore implements DefinitionStore {
 
   list(): ReadonlyMap<string, string> {
     return new Map(this.#users.list().map((user) => [user.name, textOf(user)]));
+  }
+
+  formerText(name: string): string | null {
+    return this.#former.get(name) ?? null;
+  }
+
+  /** The text of a user with these rules. Rules that this node cannot read stay as they are. */
+  normalize(name: string, rules: readonly string[]): string {
+    try {
+      return textOf(this.#users.build(name, rules));
+    } catch (error) {
+      if (!(error instanceof AclError)) throw error;
+      return rules.join(' ');
+    }
   }
 
   /** An open default user never replaces one with a password, unless a command has opened it. */
@@ -47,6 +64,8 @@ export class UserStore implements DefinitionStore {
     for (const [name, text] of wanted) {
       const present = next.get(name);
       if (present !== undefined && textOf(present) === text) continue;
+      if (text === null) this.#former.delete(name);
+      else this.#former.set(name, present === undefined ? 'off' : textOf(present));
       try {
         if (text !== null) next.set(name, this.#users.build(name, text.split(' ')));
         else if (name !== DEFAULT_USER) next.delete(name);

@@ -14,6 +14,7 @@ import type { AuxField } from '../saved-history.ts';
 import { FileWatch } from './file-watch.ts';
 import { Folder } from './folder.ts';
 import { FolderLock } from './folder-lock.ts';
+import { History } from './history.ts';
 import { keysOfLaterSave, laterSaveFields } from './later-save.ts';
 import { type ListedFile, Loader } from './loader.ts';
 import { Recovery } from './recovery.ts';
@@ -21,9 +22,6 @@ import { Rewrite } from './rewrite.ts';
 import { RewriteRules } from './rewrite-rules.ts';
 import { Runner, type Steps, waitFor } from './steps.ts';
 import { type SyncPolicy, WritePath, type WritePathParts } from './write-path.ts';
-
-/** Between two searches for history files that are no longer kept. */
-const HISTORY_INTERVAL_MS = 10_000;
 
 export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'isGuest' | 'overflowed'> {
   readonly host: Host;
@@ -43,6 +41,8 @@ type Loaded = (error: StartError | null, loaded: LoadedData | null) => void;
 
 export class AppendOnly implements AppendOnlyPort {
   readonly feed: WritePath;
+  /** @internal */
+  readonly history: History;
   /** The replication history with which {@link finish} has closed the file. A promotion may still follow. */
   finalHistory: AofHistory | null = null;
   /** {@link finish} has found `dir` deleted, so no file has the data. @internal */
@@ -65,7 +65,6 @@ export class AppendOnly implements AppendOnlyPort {
   #failedInLoad = 0;
   /** Imports that had ended when the base was taken. Other servers can load the files only if no later one has. */
   #importsInBase = 0;
-  #historyDueMs = 0;
   #hasEnded = false;
 
   constructor(parts: AppendOnlyParts) {
@@ -85,6 +84,13 @@ export class AppendOnly implements AppendOnlyPort {
       },
     });
     this.#watch = new FileWatch(this.feed, log);
+    this.history = new History({
+      ...parts,
+      folder: () => (this.isOn ? this.#folder : null),
+      isComplete: () =>
+        this.feed.appender?.isListed === true && this.feed.appender.unwrittenBytes === 0,
+      failure: () => this.failure,
+    });
     const onChange = (names: DirectiveName[], apply: () => void): void =>
       config.onChange(names, () => {
         apply();
@@ -97,7 +103,7 @@ export class AppendOnly implements AppendOnlyPort {
       () => this.#readPolicy(),
     );
     onChange(['aof-disable-auto-gc', 'slotmesh-aof-history-seconds'], () => {
-      this.#historyDueMs = 0;
+      this.history.dueMs = 0;
       this.#next();
     });
   }
@@ -184,6 +190,7 @@ export class AppendOnly implements AppendOnlyPort {
   tick(): void {
     if (this.isOn) this.#readPolicy();
     this.feed.tick();
+    this.history.tick();
     if (this.isOn) this.#watch.reportHanging(this.#parts.processor().availability.isBusy);
     this.#next();
   }
@@ -209,8 +216,8 @@ export class AppendOnly implements AppendOnlyPort {
     if (this.feed.retired !== null) return this.#closeRetired();
     if (this.#isRewriteDue()) return this.#rewriteSteps();
     const nowMs = this.#parts.host.time.monotonicMs();
-    if (!this.#folder?.manifest.history.length || nowMs < this.#historyDueMs) return null;
-    return this.#removeHistory(this.#folder);
+    if (!this.#folder?.manifest.history.length || nowMs < this.history.dueMs) return null;
+    return this.history.prune(this.#folder);
   }
 
   /** What the retired files have got is synced, if the disk allows it. */
@@ -224,19 +231,6 @@ export class AppendOnly implements AppendOnlyPort {
         yield* sync();
       }
       yield* this.feed.closeRetired(retired);
-    }
-  }
-
-  *#removeHistory(folder: Folder): Steps {
-    const { host, config, log } = this.#parts;
-    this.#historyDueMs = host.time.monotonicMs() + HISTORY_INTERVAL_MS;
-    if (config.isOn('aof-disable-auto-gc')) return;
-    const keptMs = 1000 * config.number('slotmesh-aof-history-seconds');
-    try {
-      const sinceMs = keptMs === 0 ? Number.POSITIVE_INFINITY : host.time.wallMs() - keptMs;
-      yield* folder.removeHistory(folder.obsoleteHistory(sinceMs));
-    } catch (error) {
-      log.warning(`Can't remove the history files in ${folder.path}: ${fileFailureText(error)}`);
     }
   }
 
@@ -284,6 +278,8 @@ export class AppendOnly implements AppendOnlyPort {
     if (!this.#rules.mayRetry(host.time.monotonicMs(), this.#lacksBase)) return false;
     if (this.#lacksBase || this.#endedImports !== this.#importsInBase) return true;
     if (this.#folder !== null && this.#watch.findsDeleted(this.#folder)) return true;
+    // The rewrite at the end of a rewind replaces these files anyway, and until then none may go.
+    if (this.#parts.processor().dataset.importState.isRewinding) return false;
     const growth = this.#rules.dueGrowth(this.#sizeBytes, this.#baseSizeBytes);
     if (growth !== null) log.notice(`Starting automatic rewriting of AOF on ${growth}% growth`);
     return growth !== null;
@@ -321,7 +317,7 @@ export class AppendOnly implements AppendOnlyPort {
         rotated: (previousBytes) => {
           this.#earlierBytes += previousBytes;
         },
-        removeHistory: () => this.#removeHistory(folder),
+        removeHistory: () => this.history.prune(folder),
       });
       this.#readPolicy();
       const imports = this.#endedImports;
@@ -534,6 +530,7 @@ export class AppendOnly implements AppendOnlyPort {
     this.#hasEnded = true;
     this.#rewrite?.cancel();
     this.feed.destroy();
+    this.history.close();
     this.#runner.abort(new Error('the server ends'));
     this.#lock.release();
   }

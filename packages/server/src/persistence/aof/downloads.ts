@@ -1,7 +1,7 @@
-// Reads files of lost writes for clients. A host reads a file only from front to back, so the file stays open for the next request.
+// Reads files for clients. A host reads a file only from front to back, so the file stays open for the next request.
 
-import { nextChunk, type Steps } from '../persistence/aof/steps.ts';
-import type { FileReader, Host, Timer } from '../runtime/host.ts';
+import type { FileReader, Host, Timer } from '../../runtime/host.ts';
+import { nextChunk, type Steps } from './steps.ts';
 
 /** A request that finds its file closed reads it from the start again. */
 const OPEN_FILES_MAX = 8;

@@ -12,7 +12,7 @@ const INCREMENTAL = '.incr.aof';
 /** What follows `appendfilename` in the name of a base or an incremental file. */
 const SUFFIX = /^\.(\d+)\.(base\.rdb|base\.aof|incr\.aof)$/;
 
-const isIncremental = ({ name }: AofFile): boolean => name.endsWith(INCREMENTAL);
+export const isIncremental = ({ name }: AofFile): boolean => name.endsWith(INCREMENTAL);
 
 export class Folder {
   readonly path: string;

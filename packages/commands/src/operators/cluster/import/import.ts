@@ -12,6 +12,7 @@ import {
   type ImportPosition,
   type ImportRecord,
   parseImportRecord,
+  rewindOf,
 } from '@slotmesh/slot-migration/internal';
 import { copyOf, integerOf, isWord, latin1Of, printedOf } from '../../../bytes/bytes.ts';
 import { CommandBuffer } from '../../../bytes/command-buffer.ts';
@@ -27,6 +28,8 @@ import { SnapshotImport } from './snapshot-import.ts';
 import { NamedKeys, StreamImport } from './stream-import.ts';
 
 const NOT_SERVING = 'CLUSTERDOWN This node does not serve slots now';
+const REWINDING =
+  "a rewind is under way: finish it with 'rewind --continue', or undo it with 'rewind --abort'";
 /** Even a source with every slot in a range of its own has a shorter record. */
 const RECORD_BYTES_MAX = 1 << 20;
 
@@ -75,12 +78,22 @@ export const clusterImportCommand: CommandHandler = inCluster((cluster, context,
   }
 });
 
-/** `BEGIN record`. It replaces an unfinished import, with its keys. */
+/** `BEGIN record`. It replaces an unfinished import, with its keys. A rewind begins in the state `fenced`, which deletes nothing. */
 function begin({ context, args, reply, slots }: Call): void {
   const { importState, databases, waiting, moves, ports } = context.server;
   const isShort = args.ends[3] - args.starts[3] <= RECORD_BYTES_MAX;
   const record = isShort ? parseImportRecord(latin1Of(args, 3)) : null;
-  if (record?.state !== 'copying') throw new ImportRefusal(SYNTAX_ERROR);
+  const isFence = record?.state === 'fenced' && rewindOf(record) !== null;
+  if (record === null || (record.state !== 'copying' && !isFence))
+    throw new ImportRefusal(SYNTAX_ERROR);
+  const running = importState.isActive ? importState.record : null;
+  if (running?.id !== record.id && rewindOf(running) !== null) throw failure(REWINDING);
+  // A late copy of a command must not fence or empty a shard whose rewind has gone on.
+  const isLate = importState.record?.id === record.id && (isFence || running === null);
+  if (isLate && rewindOf(record) !== null) throw wrongPosition('this rewind has gone on');
+  if (rewindOf(record) !== null && running?.id !== (isFence ? undefined : record.id)) {
+    throw failure(isFence ? 'an import is under way' : 'this shard is not fenced');
+  }
   if (!record.slots.equals(slots)) throw failure('the slots of this shard have changed');
   const { migratingSlots, importingSlots } = ports.cluster!.topology;
   const exported = ports.exports?.slots.count ?? 0;
@@ -88,7 +101,7 @@ function begin({ context, args, reply, slots }: Call): void {
     throw failure('slots of this shard are moving');
   }
   if (importState.isActive) deleteAll(context);
-  else if (databases.some(({ size }) => size > 0)) throw failure('this shard has keys');
+  else if (!isFence && databases.some(({ size }) => size > 0)) throw failure('this shard has keys');
   // A blocked client would pop the elements that arrive.
   waiting.roleChanged(null);
   store(context, record);
@@ -190,6 +203,7 @@ function repair(call: Call): void {
 function changeState(call: Call): void {
   const state = printedOf(call.args, 4).toLowerCase();
   if (state !== 'copying' && state !== 'fenced') throw new ImportRefusal(SYNTAX_ERROR);
+  if (state === 'fenced' && call.context.server.importState.isRewinding) throw failure(REWINDING);
   store(call.context, { ...recordOf(call), state });
   call.reply.simple('OK');
 }
@@ -217,10 +231,12 @@ function finish(call: Call): void {
   reply.simple('OK');
 }
 
-/** Deletes an unfinished import, with its keys. */
+/** Deletes an unfinished import, with its keys. Of a rewind it only lifts the fence, and only while the shard has its former data. */
 function abort({ context, reply }: Call): void {
-  if (context.server.importState.isActive) {
-    deleteAll(context);
+  const { isActive, isRewinding, record } = context.server.importState;
+  if (isRewinding && record?.state !== 'fenced') throw failure(REWINDING);
+  if (isActive) {
+    if (!isRewinding) deleteAll(context);
     store(context, null);
   }
   reply.simple('OK');
@@ -276,7 +292,9 @@ function countAt(args: Arguments, i: number): number {
 
 /** Nothing has changed yet, so the same bytes can be sent again. */
 function requireMemory({ server, nowMs }: CommandContext, bytes: number): void {
-  if (!server.keyspace.ensureRoom(nowMs)) throw new ImportRefusal(OUT_OF_MEMORY);
+  // The tool has checked that the data of a rewind fit. Its own commands and their backlog take the room of clients, which stay out.
+  if (!server.importState.isRewinding && !server.keyspace.ensureRoom(nowMs))
+    throw new ImportRefusal(OUT_OF_MEMORY);
   if (server.keyspace.hasRoom?.(bytes, false) === false) throw new ImportRefusal(DATABASE_FULL);
 }
 

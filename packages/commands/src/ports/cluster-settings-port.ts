@@ -1,0 +1,35 @@
+// The settings that a cluster stores for all its nodes.
+
+import type { ConfigSetOutcome } from './config-outcome.ts';
+
+/** A directive that somebody has changed. */
+export interface SettingRow {
+  readonly name: string;
+  readonly value: string;
+  /** `command`, `flag` or `preset`. With `cluster-` before it, the cluster has stored the value. */
+  readonly origin: string;
+  /** Unix time of a stored value, or else 0. */
+  readonly atMs: number;
+  readonly isShared: boolean;
+}
+
+/** A method that returns a string or null returns why it has refused. */
+export interface ClusterSettingsPort {
+  readonly isStored: boolean;
+  /** Why {@link set} must not be called now, or null. */
+  readonly refusal: string | null;
+  /** Has the cluster store its users, functions and settings. The first settings are this node's values of these directives. */
+  begin(names: readonly string[]): string | null;
+  /** CONFIG SET at this node. The cluster stores the shared directives, and `requirepass`. */
+  set(
+    pairs: readonly (readonly [name: string, value: string])[],
+    isLocal: boolean,
+  ): ConfigSetOutcome;
+  /** Names the first of these that the cluster cannot store. */
+  problemOf(names: readonly string[]): string | null;
+  /** Gives shared directives their defaults. */
+  reset(names: readonly string[]): string | null;
+  list(): SettingRow[];
+  /** The directives that would have another value after a restart. */
+  unsaved(): string[];
+}

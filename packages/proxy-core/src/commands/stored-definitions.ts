@@ -1,0 +1,24 @@
+// A cluster that stores its users and settings passes a change on by itself, also to nodes that are down.
+
+import { encodeCommand, latin1 } from '@slotmesh/resp';
+import { listArguments } from '../protocol/arguments.ts';
+import type { Task } from '../runtime/task.ts';
+import type { NodesCall } from './rule.ts';
+
+const SCOPE = 'slotmesh-scope';
+
+/** The reply to CONFIG SET. Null if every node has to get the command: it names a directive of each node, or the cluster stores none. */
+export function* setForCluster(call: NodesCall): Task<Uint8Array | null> {
+  const [config, set, ...pairs] = listArguments(call.args);
+  yield* call.findPrimaries();
+  const command = encodeCommand([config, set, SCOPE, 'cluster', ...pairs]);
+  const reply = yield* call.send(call.slots[0] ?? 0, command);
+  const text = latin1(reply);
+  const isUnknown = text.includes(SCOPE) || text.includes('wrong number of arguments');
+  return isUnknown || text.startsWith('+PARTLY') ? null : reply;
+}
+
+export function* storesUsers(call: NodesCall): Task<boolean> {
+  const reply = yield* call.ask(call.slots[0] ?? 0, ['CLUSTER', 'INFO']);
+  return latin1(reply).includes('cluster_settings_digest:');
+}

@@ -1,0 +1,168 @@
+// The files that rewrites have replaced: how long they stay, and how `slotmesh rewind` reads them.
+//
+// A generation is a base with the incremental files that continue it. The oldest ones go when they are too old, when they take more
+// than their share of the disk, or when the disk has too little room for the next rewrite. During a rewind all of them stay.
+
+import type { AofFile } from '@slotmesh/aof';
+import type { CommandProcessor, HistoryPort } from '@slotmesh/commands/internal';
+import { runTask } from '@slotmesh/machine/internal';
+import type { InfoField } from '@slotmesh/metrics';
+import type { Config } from '../../config/config.ts';
+import { fileFailureText } from '../../runtime/error-text.ts';
+import type { FolderEntry, Host, Log } from '../../runtime/host.ts';
+import { Downloads } from './downloads.ts';
+import { type Folder, isIncremental } from './folder.ts';
+import type { Steps } from './steps.ts';
+
+/** Between two searches for files that are no longer kept. A shorter time applies where the disk says how full it is. */
+const INTERVAL_MS = 10_000;
+const WATCHED_INTERVAL_MS = 1000;
+/** Room for the writes between two searches, beside that for a new base. A small disk keeps a share free. */
+const RESERVE_BYTES: number = 256 * 1024 * 1024;
+const RESERVE_SHARE = 0.1;
+/** After a rewind the history stays this long for its undo, unless the disk is nearly full. */
+const UNDO_MS = 3_600_000;
+const NO_SUCH_FILE = 'ERR The history has no such file';
+
+export interface HistoryParts {
+  readonly host: Host;
+  readonly config: Config;
+  readonly log: Log;
+  readonly processor: () => CommandProcessor;
+  /** Null while the files do not have this node's data. */
+  readonly folder: () => Folder | null;
+  /** The files have every write so far. */
+  readonly isComplete: () => boolean;
+  /** Why a write to the files has failed, or null. */
+  readonly failure: () => string | null;
+}
+
+export class History implements HistoryPort {
+  /** When {@link prune} is due, on the monotonic clock. */
+  dueMs = 0;
+  readonly #parts: HistoryParts;
+  readonly #downloads: Downloads;
+  #keptUntilMs: number = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: HistoryParts) {
+    this.#parts = parts;
+    this.#downloads = new Downloads(parts.host);
+  }
+
+  /** To be called at each beat. */
+  tick(): void {
+    const { host, processor } = this.#parts;
+    if (processor().dataset.importState.isRewinding)
+      this.#keptUntilMs = host.time.monotonicMs() + UNDO_MS;
+  }
+
+  close(): void {
+    this.#downloads.close();
+  }
+
+  *prune(folder: Folder): Steps {
+    const { host, config, log, processor } = this.#parts;
+    const isWatched = host.files.folders?.space !== undefined;
+    this.dueMs = host.time.monotonicMs() + (isWatched ? WATCHED_INTERVAL_MS : INTERVAL_MS);
+    this.tick();
+    if (config.isOn('aof-disable-auto-gc') || processor().dataset.importState.isRewinding) return;
+    try {
+      const files = this.#obsolete(folder);
+      for (const { name } of files) this.#downloads.forget(folder.pathOf(name));
+      yield* folder.removeHistory(files);
+    } catch (error) {
+      log.warning(`Can't remove the history files in ${folder.path}: ${fileFailureText(error)}`);
+    }
+  }
+
+  #obsolete(folder: Folder): AofFile[] {
+    const { host, config, log, failure } = this.#parts;
+    const keptMs = 1000 * config.number('slotmesh-aof-history-seconds');
+    const isUndoKept = host.time.monotonicMs() < this.#keptUntilMs;
+    const sinceMs = keptMs === 0 ? Number.POSITIVE_INFINITY : host.time.wallMs() - keptMs;
+    const old = isUndoKept ? [] : folder.obsoleteHistory(sinceMs);
+    const { base, incrementals, history } = folder.manifest;
+    const space = old.length < history.length ? host.files.folders?.space?.(folder.path) : null;
+    if (!space) return old;
+    const entries = this.#entriesOf(folder);
+    const bytesOf = (files: readonly (AofFile | null)[]): number =>
+      files.reduce((sum, one) => sum + (entries.get(one?.name ?? '')?.sizeBytes ?? 0), 0);
+    const reserve = Math.min(RESERVE_BYTES, RESERVE_SHARE * space.totalBytes);
+    const neededBytes = bytesOf([base, ...incrementals]) + reserve;
+    const share = isUndoKept ? 1 : config.number('slotmesh-aof-history-disk-percent') / 100;
+    const roomBytes = bytesOf(history) + space.freeBytes - neededBytes;
+    const bytesMax = Math.min(share * space.totalBytes, roomBytes);
+    // The list is sorted from new to old, and each base follows the incremental files that continue it.
+    let count = history.length - old.length;
+    // A quota may be used up although the disk has room.
+    for (let mustDrop = /space|quota/i.test(failure() ?? ''); count > 0; mustDrop = false) {
+      if (!mustDrop && bytesOf(history.slice(0, count)) <= bytesMax) break;
+      for (count--; count > 0 && isIncremental(history[count - 1]); ) count--;
+    }
+    if (count + old.length < history.length) {
+      log.notice('The oldest history of the append-only file goes early, to keep room on the disk');
+    }
+    return history.slice(count);
+  }
+
+  #entriesOf(folder: Folder): Map<string, FolderEntry> {
+    try {
+      return new Map(
+        this.#parts.host.files.folders?.list(folder.path)?.map((one) => [one.name, one]),
+      );
+    } catch {
+      return new Map();
+    }
+  }
+
+  // ---- what commands ask -------------------------------------------------------------------------------------------
+
+  describe(): string {
+    const { host, folder: current, isComplete } = this.#parts;
+    const folder = current();
+    return JSON.stringify({
+      nowMs: Math.floor(host.time.wallMs()),
+      isComplete: isComplete(),
+      manifest: folder?.manifest ?? null,
+      files: folder === null ? [] : [...this.#entriesOf(folder).values()],
+      freeBytes: (folder && host.files.folders?.space?.(folder.path)?.freeBytes) ?? null,
+    });
+  }
+
+  read(name: string, offset: number, done: (result: Uint8Array | string) => void): void {
+    const folder = this.#parts.folder();
+    const { base, incrementals = [], history = [] } = folder?.manifest ?? {};
+    if (folder === null || ![base, ...incrementals, ...history].some((one) => one?.name === name)) {
+      done(NO_SUCH_FILE);
+      return;
+    }
+    runTask(
+      this.#downloads.read(folder.pathOf(name), offset),
+      (wait, resume) => wait(resume),
+      (bytes) => done(bytes ?? NO_SUCH_FILE),
+      (error) => done(`ERR ${fileFailureText(error)}`),
+    );
+  }
+
+  fields(): InfoField[] {
+    const { host, config, folder: current } = this.#parts;
+    const folder = current();
+    const limit: InfoField = [
+      'aof_history_limit_seconds',
+      config.number('slotmesh-aof-history-seconds'),
+    ];
+    if (folder === null) return [limit];
+    const { base, history } = folder.manifest;
+    const entries = this.#entriesOf(folder);
+    const nowMs = host.time.wallMs();
+    const oldestMs = entries.get((history.at(-1) ?? base)?.name ?? '')?.modifiedMs ?? nowMs;
+    return [
+      limit,
+      ['aof_history_seconds', Math.max(0, Math.floor((nowMs - oldestMs) / 1000))],
+      [
+        'aof_history_bytes',
+        history.reduce((sum, { name }) => sum + (entries.get(name)?.sizeBytes ?? 0), 0),
+      ],
+    ];
+  }
+}
