@@ -636,6 +636,9 @@ importers:
 
   packages/memory-host:
     dependencies:
+      '@slotmesh/aof':
+        specifier: workspace:^
+        version: link:../aof
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
@@ -722,6 +725,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/glob':
+        specifier: workspace:^
+        version: link:../glob
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine

@@ -82,6 +82,7 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map<string, FolderO
       connections: ['admin'],
       backup: ['admin'],
       import: ['admin', 'backup'],
+      rewind: ['admin', 'backup', 'import'],
       recovery: ['admin'],
       automation: ['admin'],
       health: ['admin', 'automation'],

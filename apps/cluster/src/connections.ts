@@ -19,14 +19,14 @@ type Command = readonly CommandArgument[];
 /** Opens a connection to each node when the first command is for it, and keeps it. It sends a call only to the node that is meant. */
 export class NodeConnections {
   /** AUTH with its arguments. Null if the nodes have no password. */
-  readonly #login: Command | null;
+  readonly #login: () => Command | null;
   readonly #tls: TlsClient | undefined;
   readonly #connections = new Map<string, ServerConnection>();
 
-  /** `tls` comes from `createTlsClient` of `@slotmesh/connect`. */
-  constructor(login: Command | null, tls?: TlsClient) {
+  /** `tls` comes from `createTlsClient` of `@slotmesh/connect`. A function gives the login of each new connection. */
+  constructor(login: Command | null | (() => Command | null), tls?: TlsClient) {
     this.#tls = tls;
-    this.#login = login;
+    this.#login = typeof login === 'function' ? login : () => login;
   }
 
   /** Runs a task to its end. */
@@ -95,7 +95,7 @@ export class NodeConnections {
   ): Promise<ServerConnection> {
     const known = this.#connections.get(name);
     if (known?.isOpen) return known;
-    const login = this.#login === null ? [] : [this.#login];
+    const login = [this.#login()].filter((one) => one !== null);
     const connection = await ServerConnection.open(address, login, timeoutMs, this.#tls);
     this.#connections.set(name, connection);
     return connection;

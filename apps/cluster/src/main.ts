@@ -14,9 +14,10 @@ import {
 } from '@slotmesh/operator/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { withoutPasswordsOf } from '@slotmesh/resp/internal';
-import { MigrationError, NoReply, PlanError } from '@slotmesh/slot-migration';
+import { MigrationError, type NodeAddress, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { runSchedule } from './backup-schedule.ts';
+import { configReport } from './config.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf, type ToolFinding } from './health-report.ts';
 import { accessTo, TIME } from './import/wires.ts';
@@ -84,6 +85,7 @@ async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
   return withTool(options, output, async (tool) => {
     if (command.name === 'backup') await requireNoRestore(tool);
     if (command.name === 'check') return check(tool, command);
+    if (command.name === 'show-config') return showConfig(tool);
     return command.name === 'call' ? call(tool, command) : operate(tool, command);
   });
 }
@@ -94,7 +96,7 @@ async function withTool<Result>(
   use: (tool: Tool) => Promise<Result>,
 ): Promise<Result> {
   const { coordinator } = options;
-  const runner = new TaskRunner(loginCommands(coordinator.credentials ?? {}), options.tls);
+  const runner = new TaskRunner(() => loginCommands(coordinator.credentials ?? {}), options.tls);
   const admin = new ClusterAdmin({
     ...coordinator,
     onProgress: reporter(output),
@@ -128,6 +130,13 @@ async function check(
     );
   }
   return { ok: DONE, warning: WARNING, failure: FAILED }[health.status];
+}
+
+async function showConfig({ admin, runner, output }: Tool): Promise<number> {
+  const nodes = await runner.run(admin.nodes());
+  const found = await runner.run(admin.settings(nodes));
+  output.plan(configReport(nodes, found));
+  return found.settings.length > 0 ? DONE : FAILED;
 }
 
 async function call(
@@ -212,17 +221,29 @@ async function addBackup(tool: Tool, { series, keep }: SeriesCommand): Promise<n
 const DELAY_MS_MAX = 2 ** 31 - 1;
 const AFTER_IMPORT = 'The same command continues the import, and --abort deletes it.';
 
+/** For work that starts from one address. */
+export async function answeringAddress(
+  coordinator: ToolOptions['coordinator'],
+  tls: ToolOptions['tls'],
+): Promise<NodeAddress> {
+  const { seeds, credentials = {} } = coordinator;
+  if (seeds.length === 1) return seeds[0];
+  const runner = new TaskRunner(loginCommands(credentials), tls);
+  try {
+    const nodes = await runner.run(new ClusterAdmin(coordinator).nodes());
+    return nodes.find(({ report }) => report !== null)?.report?.address ?? seeds[0];
+  } finally {
+    runner.close();
+  }
+}
+
 async function importData(
   options: ToolOptions,
   command: ImportCommand,
   output: ToolOutput,
 ): Promise<number> {
-  const { seeds, credentials, timeLimitMs = DELAY_MS_MAX } = options.coordinator;
-  const nodes =
-    seeds.length > 1
-      ? await withTool(options, output, ({ admin, runner }) => runner.run(admin.nodes()))
-      : [];
-  const address = nodes.find(({ report }) => report !== null)?.report?.address ?? seeds[0];
+  const { credentials, timeLimitMs = DELAY_MS_MAX } = options.coordinator;
+  const address = await answeringAddress(options.coordinator, options.tls);
   const cluster = accessTo({ address, credentials, tls: options.tls });
   const job = new Import(command, { time: TIME, cluster, output, uniqueId: randomUUID });
   const perform = <T>(task: Task<T>) =>
@@ -264,7 +285,7 @@ async function importData(
   }
 }
 
-async function confirm(isJson: boolean): Promise<boolean> {
+export async function confirm(isJson: boolean): Promise<boolean> {
   if (isJson || !process.stdin.isTTY) {
     throw new UsageError('nobody can be asked here: add --yes or --dry-run');
   }
@@ -279,7 +300,7 @@ async function confirm(isJson: boolean): Promise<boolean> {
 }
 
 /** Prints an error and returns the exit code. */
-function report(error: unknown, output: Pick<ToolOutput, 'error'>): number {
+export function report(error: unknown, output: Pick<ToolOutput, 'error'>): number {
   const isUnknownNode = error instanceof AdminError && error.code === 'UNKNOWN_NODE';
   const isWrongArgument = error instanceof PlanError && error.code !== 'NODES_SYNTAX';
   if (error instanceof UsageError || isWrongArgument || isUnknownNode) {

@@ -19,6 +19,7 @@ import type { CoordinatorOptions } from '@slotmesh/slot-migration';
 import { splitAddresses } from './address-list.ts';
 import type { Schedule } from './backup-schedule.ts';
 import { BackupSeries } from './backup-series.ts';
+import { readConfig, type ShowConfig } from './config.ts';
 import { UsageError } from './errors.ts';
 import { IMPORT_FLAGS, readImport } from './import/options.ts';
 import { resolveNodeName } from './node-name.ts';
@@ -36,6 +37,7 @@ export type ToolCommand =
   | SeriesCommand
   | AdminCommand
   | ImportCommand
+  | ShowConfig
   | ({
       readonly name: 'check';
       readonly isPlacementStrict: boolean;
@@ -90,6 +92,9 @@ const FLAGS = {
   'keys-per-second': TEXT,
   'slots-at-once': TEXT,
   'replace-keys': SWITCH,
+  'missing-only': SWITCH,
+  'with-users': SWITCH,
+  'with-settings': SWITCH,
 } as const;
 
 type Flag = keyof typeof FLAGS | keyof typeof IMPORT_FLAGS;
@@ -161,6 +166,15 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
   ['failover', { flags: ['from', 'force', 'takeover'], operandsMax: 1, read: readFailover }],
   ['durable', { flags: ['discard'], operandsMax: 2, read: readDurable }],
   ['single-shard', { flags: [], operandsMax: 1, read: readSingleShard }],
+  [
+    'config',
+    {
+      flags: [],
+      operandsMax: Infinity,
+      isUnasked: true,
+      read: ({ operands }) => readConfig(operands),
+    },
+  ],
   ['recover', { flags: ['keep', 'discard'], read: readRecover }],
   ['scale', { flags: ['shards', 'replicas', 'no-wait'], read: readScale }],
   ['automation', { flags: [], operandsMax: 1, isUnasked: true, read: readAutomation }],
@@ -196,7 +210,14 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
       read: readBackup,
     },
   ],
-  ['restore', { flags: ['replace-keys'], operandsMax: 1, read: readRestore }],
+  [
+    'restore',
+    {
+      flags: ['replace-keys', 'missing-only', 'slots', 'with-users', 'with-settings'],
+      operandsMax: 1,
+      read: readRestore,
+    },
+  ],
   [
     'import',
     {
@@ -307,9 +328,15 @@ function splitWords(name: string, form: CommandForm, words: readonly string[], v
   return { addressWords: words.slice(0, count).flatMap(splitAddresses), operands };
 }
 
-function credentialsOf({ user, password }: Login) {
+export function credentialsOf(login: Login): CoordinatorOptions['credentials'] {
+  const { user, password } = login;
   if (password === undefined || (password === '' && user === undefined)) return undefined;
-  return user === undefined ? { password } : { user, password };
+  return {
+    ...given('user', user),
+    get password() {
+      return login.password ?? password;
+    },
+  };
 }
 
 /** A cluster that is meant to have no replicas outlasts the loss of no host. */
@@ -485,9 +512,20 @@ function scheduleOf(values: Values): Schedule | null {
   return { everyMs: Number(count) * UNIT_MS[unit], metrics };
 }
 
-function readRestore({ operands }: CommandLine): ToolCommand {
+function readRestore({ operands, values }: CommandLine): ToolCommand {
   const path = required(operands[0] || undefined, 'restore needs ADDRESS and a directory');
-  return { name: 'restore', folder: new BackupSeries(path).toRestore() };
+  const { slots, 'missing-only': missingOnly } = values;
+  if (missingOnly && values['replace-keys'])
+    throw new UsageError('give either --missing-only or --replace-keys');
+  if (slots !== undefined) required(missingOnly, '--slots needs --missing-only');
+  return {
+    name: 'restore',
+    folder: new BackupSeries(path).toRestore(),
+    ...given('missingOnly', missingOnly),
+    ...given('slots', slots === undefined ? undefined : slotsOf(slots)),
+    ...given('withUsers', values['with-users']),
+    ...given('withSettings', values['with-settings']),
+  };
 }
 
 function required<T>(value: T | undefined, message: string): T {

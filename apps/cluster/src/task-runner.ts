@@ -12,16 +12,16 @@ import {
 import { checkPeer, NodeConnections } from './connections.ts';
 
 export class TaskRunner {
-  readonly #login: readonly string[][];
+  readonly #login: () => readonly string[][];
   readonly #tls: TlsClient | undefined;
   readonly #connections: NodeConnections;
   readonly #downloads = new Set<ServerConnection>();
 
-  /** `login`: AUTH with its arguments, or nothing. */
-  constructor(login: readonly string[][], tls?: TlsClient) {
+  /** `login`: AUTH with its arguments, or nothing. A function gives that for each new connection. */
+  constructor(login: readonly string[][] | (() => readonly string[][]), tls?: TlsClient) {
     this.#tls = tls;
-    this.#login = login;
-    this.#connections = new NodeConnections(login[0] ?? null, tls);
+    this.#login = typeof login === 'function' ? login : () => login;
+    this.#connections = new NodeConnections(() => this.#login()[0] ?? null, tls);
   }
 
   async run<T>(task: AdminTask<T>): Promise<T> {
@@ -46,7 +46,7 @@ export class TaskRunner {
   async #download(download: Download): Promise<ClusterReply> {
     const { address, greeting, command, timeoutMs } = download;
     try {
-      const connection = await ServerConnection.open(address, this.#login, timeoutMs, this.#tls);
+      const connection = await ServerConnection.open(address, this.#login(), timeoutMs, this.#tls);
       this.#downloads.add(connection);
       const refusal = await checkPeer(connection, [download], timeoutMs);
       if (refusal !== null) {

@@ -78,6 +78,16 @@ const COMMANDS: readonly CommandHelp[] = [
     example: '127.0.0.1:7000 off',
   },
   {
+    name: 'config',
+    operands: 'ADDRESS [set NAME VALUE... | reset NAME... | store]',
+    summary: 'Shows each changed setting with its origin, or changes one for the whole cluster.',
+    example: '127.0.0.1:7000 set notify-keyspace-events Ex',
+    options: `
+  set NAME VALUE             stores a shared setting, also for nodes that are down or join later
+  reset NAME                 gives it the default, which may be that of the preset
+  store                      a cluster begins to store its users, functions and settings`,
+  },
+  {
     name: 'recover',
     operands: 'ADDRESS [--keep NODE]... [--discard NODE]...',
     summary: 'Finds out why shards are down, says what would be lost, and brings them back.',
@@ -156,11 +166,16 @@ const COMMANDS: readonly CommandHelp[] = [
   },
   {
     name: 'restore',
-    operands: 'ADDRESS DIRECTORY [--replace-keys]',
+    operands:
+      'ADDRESS DIRECTORY [--replace-keys | --missing-only] [--with-users] [--with-settings]',
     summary: 'Writes a backup, or the newest of a directory, into an empty cluster of any shape.',
     example: '127.0.0.1:7000 ./backup',
     options: `
-  --replace-keys             also into a cluster with keys; overwrites those that the backup has`,
+  --replace-keys             also into a cluster with keys; overwrites those that the backup has
+  --missing-only             only shards that the cluster has lost, and only keys that do not exist
+  --slots SLOTS              with it: these slots are the lost ones
+  --with-users               also the users; the one that logs in here keeps its passwords
+  --with-settings            also the shared settings`,
   },
   {
     name: 'import',

@@ -18,6 +18,7 @@ import type { NodeName } from './admin/node-names.ts';
 import { requireOneCluster } from './admin/one-cluster.ts';
 import { removeNode } from './admin/remove-node.ts';
 import { fix, type MoveRequest, move, type RebalanceRequest, rebalance } from './admin/reshard.ts';
+import { type ConfigRequest, configure, readSettings } from './admin/settings.ts';
 import { type SingleShardRequest, switchSingleShard } from './admin/single-shard.ts';
 import { type AdminPlan, callTo, type Operation, planOf } from './admin/steps.ts';
 import { isLive, type SurveyedNode, survey } from './admin/survey.ts';
@@ -29,7 +30,7 @@ import {
 } from './automation/orders.ts';
 import { backup } from './backup/backup.ts';
 import type { BackupFolder } from './backup/manifest.ts';
-import { restore } from './backup/restore.ts';
+import { type RestoreOptions, restore } from './backup/restore.ts';
 import { withKeyCounts } from './health/key-counts.ts';
 import { type AcceptLossRequest, acceptLoss, recoveryForFix } from './recovery/accept-loss.ts';
 import { type RecoverRequest, recover } from './recovery/recover.ts';
@@ -42,6 +43,7 @@ export type AdminCommand =
   | FailoverRequest
   | DurableRequest
   | SingleShardRequest
+  | ConfigRequest
   | AcceptLossRequest
   | RecoverRequest
   | RebalanceRequest
@@ -49,7 +51,7 @@ export type AdminCommand =
   | ScaleRequest
   | AutomationRequest
   | ({ readonly name: 'fix' } & FixOptions)
-  | { readonly name: 'backup' | 'restore'; readonly folder: BackupFolder };
+  | ({ readonly name: 'backup' | 'restore'; readonly folder: BackupFolder } & RestoreOptions);
 
 /** Settings of a {@link ClusterAdmin}. */
 export interface AdminOptions extends CoordinatorOptions {
@@ -99,6 +101,8 @@ export class ClusterAdmin {
         return of(yield* switchDurable(run, command.mode));
       case 'single-shard':
         return of(yield* switchSingleShard(run, command));
+      case 'config':
+        return of(yield* configure(run, command));
       case 'accept-loss':
         return of(yield* acceptLoss(run, command));
       case 'recover':
@@ -110,7 +114,7 @@ export class ClusterAdmin {
       case 'backup':
         return of(yield* backup(run, command.folder));
       case 'restore':
-        return of(yield* restore(run, command.folder));
+        return of(yield* restore(run, command.folder, command));
       case 'rebalance':
         return yield* rebalance(run, command);
       case 'move':
@@ -136,6 +140,11 @@ export class ClusterAdmin {
     const nodes = yield* survey(this.#run.cluster);
     this.#checkSeeds();
     return nodes;
+  }
+
+  /** The changed settings of the nodes that answer. @internal */
+  settings(nodes: readonly SurveyedNode[]): ReturnType<typeof readSettings> {
+    return readSettings(this.#run.cluster, nodes.filter(isLive));
   }
 
   #checkSeeds(): void {

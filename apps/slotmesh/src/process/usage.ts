@@ -30,6 +30,8 @@ Commands for a running cluster, with the address of any node, such as 127.0.0.1:
   failover ADDR [NODE]   promotes a replica
   durable ADDR on|off    on: no failover loses an acknowledged write
   single-shard ADDR on   one shard for good, in which commands may cross slots; 'off' ends that
+  config ADDR            shows changed settings; 'set NAME VALUE' changes one for the cluster
+  rewind ADDR            goes back to the data of an earlier time, or brings deleted keys back
   recover ADDR           brings back shards that are down
   lost-writes ADDR       lists, prints or deletes the writes that nodes have given up
   scale ADDR --shards N  changes the shape of a cluster whose nodes run with --join

@@ -18,6 +18,7 @@ import { PRICE, requireFit, stepsToOn } from './durable.ts';
 import { refuse } from './errors.ts';
 import { layOut, type Shard } from './layout.ts';
 import { placeOf } from './places.ts';
+import { foundingSteps } from './settings.ts';
 import { requireSupport, stepsToMode } from './single-shard.ts';
 import { callTo, independent, type Operation, type Stages, type Step, send } from './steps.ts';
 import { inspect, isSingleShard, knows, type LiveNode, ownersOf } from './survey.ts';
@@ -54,16 +55,23 @@ export function* create(
   const modeSteps = (now: readonly LiveNode[]): Stages =>
     singleShard ? stepsToMode(now, true) : [];
   const isFormed = ownersOf(nodes).length > 0;
+  const storingSteps = (now: readonly LiveNode[]): Stages => (isFormed ? [] : foundingSteps(now));
   const later: Step = { kind: 'wait', text: 'Turn durable writes on', detail: 'no node has slots' };
   return {
     stages: [
       ...missingSteps(nodes, shardCount),
+      ...storingSteps(nodes),
       ...modeSteps(nodes),
       ...(isDurable && !isFormed ? [[later]] : durableSteps(nodes)),
     ],
     *replan() {
       const now = yield* inspect(cluster, cluster.seeds);
-      return [...missingSteps(now, shardCount), ...modeSteps(now), ...durableSteps(now)];
+      return [
+        ...missingSteps(now, shardCount),
+        ...storingSteps(now),
+        ...modeSteps(now),
+        ...durableSteps(now),
+      ];
     },
     remarks: [...warningsOf(shards, isDurable), ...(isDurable ? PRICE : []), ...mixWarnings(nodes)],
     whenDone: 'the nodes are a cluster already',

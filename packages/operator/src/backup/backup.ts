@@ -22,7 +22,9 @@ import {
   surveyWhole,
 } from '../admin/survey.ts';
 import type { AdminTask, Download } from '../admin/task.ts';
+import { readDefinitions } from './definitions.ts';
 import { excessBytesOf } from './headroom.ts';
+import { shardIdsOf } from './lost-shards.ts';
 import {
   type BackupFolder,
   MANIFEST_FILE,
@@ -201,12 +203,18 @@ class Backup {
 
   *#finish(primaries: readonly LiveNode[]): AdminTask<void> {
     const folder = this.#folder;
-    const shards = primaries.map(({ id }) => this.#shards.get(id) as ShardBackup);
+    const { cluster } = this.#run;
+    const ids = yield* shardIdsOf(cluster, primaries);
+    const shards = primaries.map(({ id }, i) => ({
+      ...(this.#shards.get(id) as ShardBackup),
+      ...(ids[i] !== null && { shard: ids[i] }),
+    }));
+    const definitions = yield* readDefinitions(cluster, primaries[0]);
     for (const name of folder.list()) {
       const isOurs = /^[0-9a-f]{40}\.rdb/.test(name);
       if (isOurs && !shards.some(({ file }) => file === name)) folder.remove(name);
     }
-    writeManifest(folder, { isComplete: true, shards });
+    writeManifest(folder, { isComplete: true, shards, ...definitions });
     this.#isComplete = true;
     this.#restartMeter(primaries);
   }

@@ -20,6 +20,7 @@ import {
 import { type CommandArgument, formatDouble } from '@slotmesh/resp';
 import type { Command } from '@slotmesh/slot-migration/internal';
 import { RestoredStream } from './restored-stream.ts';
+import { stagingKeyOf } from './staging.ts';
 
 /** A command that writes a key. */
 export interface KeyCommand {
@@ -42,6 +43,13 @@ export interface KeyCommandOptions {
   readonly skip: number;
   /** The RDB version of payloads for RESTORE. */
   readonly version: number;
+  /**
+   * For a cluster whose clients work meanwhile: each key appears whole, at one moment. With `missing`, a key that exists stays. Replies
+   * then need `isHarmless`.
+   */
+  readonly online?: 'missing' | 'replace' | undefined;
+  /** Leaves out the keys for which it is false. */
+  readonly wants?: (database: number, key: Uint8Array) => boolean;
 }
 
 const ARGUMENTS_MAX = 1000;
@@ -62,7 +70,9 @@ const ADD: Readonly<Record<RdbCollectionType, string>> = {
 };
 
 interface Key extends Omit<KeyCommand, 'command'> {
+  /** Where the value is built, and where it belongs. */
   readonly name: Uint8Array;
+  readonly finalName: Uint8Array;
   readonly expireAtMs: RdbTime;
 }
 
@@ -117,9 +127,21 @@ export class KeyCommands implements RdbEntryVisitor {
   key({ database, keyBytes, keyStart, keyEnd, expireAtMs }: RdbEntryHead): void {
     this.#key = null;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
-    if (!this.#options.slots.has(slot)) return;
-    if (this.#keysDone < this.#options.skip) this.#keysDone++;
-    else this.#key = { slot, database, name: copy(keyBytes, keyStart, keyEnd), expireAtMs };
+    const { slots, skip, online, wants } = this.#options;
+    if (!slots.has(slot) || wants?.(database, keyBytes.subarray(keyStart, keyEnd)) === false)
+      return;
+    if (this.#keysDone < skip) {
+      this.#keysDone++;
+      return;
+    }
+    const finalName = copy(keyBytes, keyStart, keyEnd);
+    this.#key = {
+      slot,
+      database,
+      name: online ? stagingKeyOf(slot) : finalName,
+      finalName,
+      expireAtMs,
+    };
   }
 
   /** A string, or the value of a module. */
@@ -133,7 +155,8 @@ export class KeyCommands implements RdbEntryVisitor {
       this.end();
     } else if (value.type === 'string') {
       const expiry = key.expireAtMs === NO_EXPIRY ? [] : ['PXAT', timeText(key.expireAtMs)];
-      this.#emit('SET', key.name, copy(value.bytes, value.start, value.end), ...expiry);
+      if (this.#options.online === 'missing') expiry.push('NX');
+      this.#emit('SET', key.finalName, copy(value.bytes, value.start, value.end), ...expiry);
       this.#keysDone++;
     } else {
       this.#emit('RESTORE', key.name, '0', dumpPayload(value, this.#options), 'REPLACE');
@@ -201,6 +224,9 @@ export class KeyCommands implements RdbEntryVisitor {
     this.#stream?.end(this.#options.version);
     this.#stream = null;
     if (key.expireAtMs !== NO_EXPIRY) this.#emit('PEXPIREAT', key.name, timeText(key.expireAtMs));
+    const { online } = this.#options;
+    if (online) this.#emit(online === 'missing' ? 'RENAMENX' : 'RENAME', key.name, key.finalName);
+    if (online === 'missing') this.#emit('UNLINK', key.name);
     this.#keysDone++;
     return true;
   }

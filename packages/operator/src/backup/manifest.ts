@@ -31,6 +31,8 @@ export interface ShardBackup {
   readonly node: string;
   readonly address: string;
   readonly configEpoch: number;
+  /** The id of its shard. Missing if the server has none. */
+  readonly shard?: string;
   /** The file may have keys of other slots, which were arriving or leaving. */
   readonly slots: SlotSet;
   /** The keys in these slots. */
@@ -41,7 +43,15 @@ export interface ShardBackup {
   readonly excessBytes?: number;
 }
 
-export interface Manifest {
+/** Each is missing if the nodes did not list it. */
+export interface Definitions {
+  /** The rules of each user, with hashes of its passwords. */
+  readonly users?: Readonly<Record<string, string>>;
+  /** The shared directives that were changed. */
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
+export interface Manifest extends Definitions {
   /** Whether each slot is in exactly one shard. */
   readonly isComplete: boolean;
   readonly shards: readonly ShardBackup[];
@@ -64,14 +74,29 @@ export function readManifest(folder: BackupFolder): Manifest | null {
   const chunks = Array.from(folder.read(MANIFEST_FILE), (chunk) => [...chunk]);
   try {
     const text = new TextDecoder().decode(Uint8Array.from(chunks.flat()));
-    const { format, isComplete, shards } = JSON.parse(text);
+    const { format, isComplete, shards, users, settings } = JSON.parse(text);
     if (format !== FORMAT) throw new Error(`its format is ${format}, not ${FORMAT}`);
     if (!Array.isArray(shards)) throw new Error('it lists no shards');
-    return { isComplete: isComplete === true, shards: shards.map(shardOf) };
+    return {
+      isComplete: isComplete === true,
+      shards: shards.map(shardOf),
+      ...textsOf('users', users),
+      ...textsOf('settings', settings),
+    };
   } catch (error) {
     const message = `${MANIFEST_FILE} in ${folder.path} cannot be read: ${(error as Error).message}`;
     throw new AdminError('BAD_BACKUP', message);
   }
+}
+
+function textsOf(name: keyof Definitions, stored: unknown): Definitions {
+  if (stored === undefined) return {};
+  const isValid =
+    stored !== null &&
+    typeof stored === 'object' &&
+    Object.values(stored).every((text) => typeof text === 'string');
+  if (!isValid) throw new Error(`its ${name} are not texts`);
+  return { [name]: stored };
 }
 
 function shardOf(stored: Omit<ShardBackup, 'slots'> & { readonly slots: string }): ShardBackup {

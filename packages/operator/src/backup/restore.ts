@@ -31,11 +31,20 @@ import { AdminError, refuse } from '../admin/errors.ts';
 import { surveyLoaded } from '../admin/loads.ts';
 import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
+import { definitionSteps, type WantedDefinitions } from './definitions.ts';
 import { expectedKeys } from './expected-keys.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
 import { type KeyCommand, KeyCommands } from './key-commands.ts';
-import { type BackupFolder, MANIFEST_FILE, readManifest, type ShardBackup } from './manifest.ts';
+import { lostShards } from './lost-shards.ts';
+import {
+  type BackupFolder,
+  type Definitions,
+  MANIFEST_FILE,
+  readManifest,
+  type ShardBackup,
+} from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
+import { isHarmless } from './staging.ts';
 
 /** Exists while a restore is unfinished. */
 export const POSITION_KEY = 'slotmesh:restore';
@@ -54,6 +63,16 @@ interface Position {
   readonly shard: number;
   readonly keys: number;
   readonly limits?: readonly MemoryLimit[];
+  /** With `missingOnly`: the slots that were found to be lost. */
+  readonly lost?: string | undefined;
+}
+
+/** What a restore brings back. */
+export interface RestoreOptions extends WantedDefinitions {
+  /** Only the shards that the cluster has lost, and only keys that do not exist. Clients may work meanwhile. */
+  readonly missingOnly?: boolean;
+  /** With `missingOnly`: the lost slots, in place of the search for them. */
+  readonly slots?: SlotSet;
 }
 
 interface Backup {
@@ -61,20 +80,31 @@ interface Backup {
   readonly id: string;
   readonly shards: readonly ShardBackup[];
   readonly censuses: readonly RdbCensus[];
+  readonly definitions: Definitions;
+  /** Set if only the missing keys of these slots are wanted. */
+  readonly lost?: SlotSet;
 }
 
 /** Reads all files first, so that a damaged one changes nothing. @throws AdminError */
-export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation> {
+export function* restore(
+  run: Run,
+  folder: BackupFolder,
+  options: RestoreOptions = {},
+): ClusterTask<Operation> {
   const { cluster, limits } = run;
-  const backup = verifyBackup(folder);
+  const whole = verifyBackup(folder);
   yield* surveyLoaded(run);
   const nodes = (yield* surveyWhole(cluster)).filter(isLive);
   const primaries = ownersOf(nodes);
-  const isResumed = (yield* readPosition(cluster, primaries))?.backup === backup.id;
+  const position = yield* readPosition(cluster, primaries);
+  const backup = options.missingOnly
+    ? yield* lostPartOf(cluster, nodes, whole, options.slots, position)
+    : whole;
+  const isResumed = position?.backup === backup.id;
   const present = primaries.reduce((sum, { report }) => sum + keyCountOf(report.info), 0);
-  if (present > 0 && !isResumed && !limits.replaceKeys) {
+  if (present > 0 && !isResumed && !limits.replaceKeys && !options.missingOnly) {
     refuse(
-      `the cluster has ${count(present, 'key')}. Empty it first, or use --replace-keys, which overwrites those that the backup has`,
+      `the cluster has ${count(present, 'key')}. Empty it first, or use --replace-keys, which overwrites those that the backup has, or --missing-only for a lost shard`,
     );
   }
   requireExtensions(nodes, backup);
@@ -85,20 +115,66 @@ export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation>
   let isDone = false;
   const step: Step = {
     kind: 'work',
-    text: `Write ${count(keys, 'key')} and ${count(libraries, 'function library', 'function libraries')} from ${folder.path} to ${count(primaries.length, 'primary', 'primaries')}`,
+    text: backup.lost
+      ? `Write the missing keys of slots ${briefly(backup.lost)} from ${folder.path}. Keys that exist stay, and so do all other slots`
+      : `Write ${count(keys, 'key')} and ${count(libraries, 'function library', 'function libraries')} from ${folder.path} to ${count(primaries.length, 'primary', 'primaries')}`,
     *run() {
       isDone = yield* retry(run, () => attemptWithRoom(run, backup, headroom));
     },
   };
+  // The users come last, because the one of this command may lose its rights.
+  const later = definitionSteps(run, nodes, whole.definitions, options).map(
+    (one): Step => ({
+      ...one,
+      *run() {
+        yield* one.run();
+        later.shift();
+      },
+    }),
+  );
+  const stages = () => [isDone ? [] : [step], ...later.map((one) => [one])];
   return {
-    stages: [[step]],
+    stages: stages(),
     // biome-ignore lint/correctness/useYield: the step itself reads the cluster
     *replan() {
-      return isDone ? [] : [[step]];
+      return stages();
     },
     remarks: isResumed ? ['This continues an interrupted restore.'] : [],
     whenDone: 'the backup is restored',
   };
+}
+
+/** @throws AdminError if nothing is lost */
+function* lostPartOf(
+  cluster: ClusterAccess,
+  nodes: readonly LiveNode[],
+  backup: Backup,
+  given: SlotSet | undefined,
+  position: Position | null,
+): ClusterTask<Backup> {
+  const idOf = (slots: SlotSet | string): string => `${backup.id} missing ${slots}`;
+  const begun =
+    position?.lost !== undefined && position.backup === idOf(position.lost) ? position.lost : null;
+  let lost = given ?? (begun === null ? null : SlotSet.parse(begun));
+  if (lost === null) {
+    const search = {
+      cluster,
+      nodes,
+      folder: backup.folder,
+      send: writerOf(cluster, ownersOf(nodes)),
+    };
+    const shards = yield* lostShards(search, backup.shards);
+    lost = shards.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
+  }
+  if (lost.count === 0) {
+    refuse(
+      "no shard of the backup is lost. Name the lost slots with --slots, or bring deleted keys back with 'rewind'",
+    );
+  }
+  const shards = backup.shards
+    .map((shard) => ({ ...shard, slots: shard.slots.intersection(lost) }))
+    .filter(({ slots }) => slots.count > 0);
+  return { ...backup, id: idOf(lost), shards, lost };
 }
 
 /** Reads every file, and checks its checksum and its number of keys. @throws AdminError `BAD_BACKUP` */
@@ -124,7 +200,7 @@ export function verifyBackup(folder: BackupFolder): Backup {
     return census;
   });
   const id = shards.map(({ node, takenAtMs }) => `${node}@${takenAtMs}`).join();
-  return { folder, id, shards, censuses };
+  return { folder, id, shards, censuses, definitions: manifest };
 }
 
 /** Each library once, in the version of the last shard that has it. */
@@ -206,10 +282,14 @@ function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boo
   headroom.learn(nodes, stored?.limits);
   const { limits } = headroom;
   const save = (next: Position) =>
-    write([onPositionKey('SET', JSON.stringify({ ...next, limits }))]);
+    write([
+      onPositionKey('SET', JSON.stringify({ ...next, limits, lost: backup.lost?.toString() })),
+    ]);
   yield* save(position);
   const loads = librariesOf(backup).map((code) => ['FUNCTION', 'LOAD', 'REPLACE', code]);
-  for (const { id } of primaries) yield* cluster.command(id, loads);
+  // The healthy shards have the present code.
+  const isFresh = !backup.lost || primaries.every(({ report }) => report.libraries?.size === 0);
+  if (isFresh) for (const { id } of primaries) yield* cluster.command(id, loads);
   // Version 11 adds when a consumer of a stream was last active.
   const isOld = (node: LiveNode) => kindOf(node).product === 'Redis' && formatOf(kindOf(node)) < 11;
   const version = nodes.some(isOld) ? 10 : 11;
@@ -218,7 +298,7 @@ function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boo
     if (shard < position.shard) continue;
     const skip = shard === position.shard ? position.keys : 0;
     let keysSaved = skip;
-    const source = new KeyCommands({ slots, skip, version });
+    const source = new KeyCommands({ slots, skip, version, online: backup.lost && 'missing' });
     for (const chunk of backup.folder.read(file)) {
       for (const { commands, keysDone } of source.batches(chunk)) {
         if (run.isStopped()) return false;
@@ -233,7 +313,8 @@ function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boo
     meter.forgetCopies();
     meter.slotsMovedWithKeys(slots);
   }
-  const missing = yield* countMissing(run, backup, primaries);
+  // Clients that work meanwhile may delete keys.
+  const missing = backup.lost ? 0 : yield* countMissing(run, backup, primaries);
   if (missing === null) return false;
   const end = stateOf(ownersOf(yield* survey(cluster)).filter(isLive));
   if (end.primaries !== position.primaries) {
@@ -354,7 +435,8 @@ function writerOf(cluster: ClusterAccess, primaries: readonly LiveNode[]) {
     for (const { node, commands } of orders.values()) {
       for (const command of commands) {
         const reply = replies[i++];
-        if (isFailure(reply)) throw errorOf(reply, cluster.nameOf(node), command.slice(0, 1));
+        if (isFailure(reply) && !isHarmless(command, reply))
+          throw errorOf(reply, cluster.nameOf(node), command.slice(0, 1));
         byCommand.set(command, reply);
       }
     }

@@ -32,7 +32,7 @@ export const ADVICE = {
   shardWaiting: 'If this lasts, check those nodes, their disks and the network.',
   modesDiffer: "Run 'durable ADDRESS on' or 'durable ADDRESS off'.",
   presetOverridden:
-    "Set it with 'call ADDRESS CONFIG SET', and in the flags or the file. If it is intended, give --ignore-preset.",
+    "Set it with 'config ADDRESS set', or with 'call ADDRESS CONFIG SET' and in the flags. If it is intended, give --ignore-preset.",
   presetNotDurable:
     "Run 'durable ADDRESS on', which needs three nodes. If it is intended, give --ignore-preset.",
   librariesDiffer: "Load it everywhere with 'call --only primaries FUNCTION LOAD REPLACE CODE'.",
@@ -57,6 +57,15 @@ export const ADVICE = {
   spreadPrimaries: "Move a primary elsewhere with 'failover --from NODE'. It takes three places.",
   tooFewPrimaries: "Run 'durable ADDRESS on', which needs three nodes, or grow to three primaries.",
   flagIgnored: 'Flags only set the first shape. Run that command, or change the flag.',
+  settingsDiffer:
+    "'config ADDRESS' shows the values. Choose one with 'config ADDRESS set NAME VALUE'.",
+  settingsNotStored: "Run 'config ADDRESS store'.",
+  noHistory:
+    "To keep a day, run 'config ADDRESS set slotmesh-aof-history-seconds 86400 slotmesh-aof-history-disk-percent 25', or give those flags.",
+  nodeLoginInvalid:
+    "Write the new password into its password file, or set masterauth with 'call ADDRESS CONFIG SET'. With a secret, nodes need no password.",
+  rewindUnfinished:
+    "Finish it with 'rewind ADDRESS --continue', or undo it with 'rewind ADDRESS --abort'.",
   clocksDiffer: 'Synchronize the clocks. Keys expire early or late after a failover or a move.',
   lostWrites:
     "Read them with 'slotmesh lost-writes ADDRESS --print', and remove them with --delete.",

@@ -26,6 +26,7 @@ import { importFindings } from './import-health.ts';
 import { mayHaveReplicas, nodeFindings } from './node-health.ts';
 import { placeFindings } from './place-health.ts';
 import { presetFindings, promisedReplicas } from './preset-health.ts';
+import { staleLogins } from './settings-notes.ts';
 import { differentUsers } from './user-health.ts';
 
 /** What counts as healthy. */
@@ -61,6 +62,7 @@ export function checkHealth(
     ...(options.hosts ? placeFindings(nodes, options.machines ?? false) : []),
     ...differentLibraries(ownersOf(live)),
     ...differentUsers(live),
+    ...staleLogins(live),
     ...differentDatabases(live),
     ...differentExtensions(live),
     ...live.flatMap((node) => nodeFindings(node, nodes)),

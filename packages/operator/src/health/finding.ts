@@ -51,6 +51,14 @@ export type FindingCode =
   | 'FLAG_IGNORED'
   /** The wall clocks of two nodes differ. Only in the notes of `slotmesh check`. */
   | 'CLOCKS_DIFFER'
+  /** A node has another value of a shared directive than the cluster stores. Only in the notes of `slotmesh check`. */
+  | 'SETTINGS_DIFFER'
+  /** A cluster with a preset could store its users and settings. Only in the notes of `slotmesh check`. */
+  | 'SETTINGS_NOT_STORED'
+  /** A store keeps no history of its append-only file. Only in the notes of `slotmesh check`. */
+  | 'NO_HISTORY'
+  /** A node with `--join` has a password for other nodes that its own users refuse. */
+  | 'NODE_LOGIN_INVALID'
   | 'MEMORY_NEAR_LIMIT';
 
 /** Something that is wrong with a cluster. */

@@ -1,5 +1,6 @@
 // A cluster that refuses its clients, because an import has not been cut over.
 
+import { parseImportRecord, rewindOf } from '@slotmesh/slot-migration/internal';
 import { listOf } from '../admin/node-names.ts';
 import { isImporting, type LiveNode, ownersOf } from '../admin/survey.ts';
 import { ADVICE } from './advice.ts';
@@ -8,13 +9,15 @@ import type { Finding } from './finding.ts';
 export function importFindings(live: readonly LiveNode[]): Finding[] {
   const nodes = ownersOf(live).filter(isImporting);
   if (nodes.length === 0) return [];
+  const isRewind =
+    rewindOf(parseImportRecord(nodes[0].report.info.get('import_record') ?? '')) !== null;
   return [
     {
       code: 'IMPORT_UNFINISHED',
       severity: 'warning',
       nodes: nodes.map(({ id }) => id),
-      message: `An import is under way at ${listOf(nodes)}, so commands on keys are refused.`,
-      advice: ADVICE.importUnfinished,
+      message: `${isRewind ? 'A rewind' : 'An import'} is under way at ${listOf(nodes)}, so commands on keys are refused.`,
+      advice: isRewind ? ADVICE.rewindUnfinished : ADVICE.importUnfinished,
     },
   ];
 }

@@ -105,7 +105,7 @@ function saves({ name, report: { info } }: LiveNode): NodeFinding[] {
   );
   const configError = info.get('cluster_config_save_error');
   if (configError) failing.push(`save nodes.conf: ${configError}`);
-  for (const kind of ['users', 'functions']) {
+  for (const kind of ['users', 'functions', 'settings']) {
     const error = info.get(`cluster_${kind}_save_error`);
     if (error) failing.push(`save the cluster's ${kind}: ${error}`);
   }

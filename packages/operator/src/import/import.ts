@@ -2,11 +2,11 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { keyCountOf } from '@slotmesh/slot-migration';
-import { hasReached, type ImportRecord } from '@slotmesh/slot-migration/internal';
+import { hasReached, type ImportRecord, rewindOf } from '@slotmesh/slot-migration/internal';
 import { Disruption, ImportError, refuse, retry } from './errors.ts';
 import { planFileImport } from './file/file-import.ts';
 import { FileSource } from './file/file-source.ts';
-import { finish, type ImportPlan, type Job, REPLICAS_MS_MAX } from './job.ts';
+import { finish, type ImportPlan, type Job, newJob, REPLICAS_MS_MAX } from './job.ts';
 import { hasFenced, planLiveImport } from './live/live-import.ts';
 import type { ImportCommand, ImportFile, ImportHost, OpenFiles } from './ports.ts';
 import { requireImporters } from './preflight.ts';
@@ -14,11 +14,9 @@ import { nameOf } from './servers.ts';
 import { Fence } from './source/fence.ts';
 import { laterWrites } from './source/later-writes.ts';
 import { Source } from './source/source.ts';
-import { importCommand, type Shard, Target } from './target.ts';
+import { importCommand, type Shard } from './target.ts';
 import { Scheduler, type StopSignal, type Task } from './tasks.ts';
 
-/** The same failure is not noted again within this time. */
-const REPEAT_MS = 5000;
 const AGAIN =
   'To import again, empty the cluster with FLUSHALL on each primary, unless it has writes of its own';
 
@@ -31,21 +29,13 @@ export class Import {
   readonly #fence: Fence | null;
   #files: OpenFiles | null = null;
 
-  constructor(command: ImportCommand, { time, cluster, output, uniqueId }: ImportHost) {
-    const notedAtMs = new Map<string, number>();
-    const disrupted = (reason: string): void => {
-      const nowMs = time.monotonicMs();
-      for (const [text, atMs] of notedAtMs) if (nowMs - atMs > REPEAT_MS) notedAtMs.delete(text);
-      if (notedAtMs.has(reason)) return;
-      notedAtMs.set(reason, nowMs);
-      output.note(`Trying again: ${reason}`);
-    };
+  constructor(command: ImportCommand, host: ImportHost) {
     this.#command = command;
-    this.#job = { target: new Target(cluster), output, uniqueId, disrupted };
+    this.#job = newJob(host);
     this.#source =
       command.from && 'address' in command.from ? new Source(command.from, command.sentinel) : null;
     this.#fence = this.#source && new Fence(this.#source, this.#job);
-    this.#scheduler = new Scheduler(time);
+    this.#scheduler = new Scheduler(host.time);
   }
 
   /** Runs `plan()`, or the `start` of a plan. */
@@ -86,6 +76,11 @@ export class Import {
     const job = this.#job;
     const { from, aborts } = this.#command;
     requireImporters(shards);
+    if (shards.some(({ isImporting, record }) => isImporting && rewindOf(record) !== null)) {
+      refuse(
+        "a rewind is under way. Finish it with 'rewind --continue', or undo it with 'rewind --abort'",
+      );
+    }
     const unfinished = shards.flatMap(({ record, isImporting }) => (isImporting ? record?.id : []));
     const done = shards.flatMap(({ record }) => (record?.state === 'done' ? record : []));
     const decided = done.find(({ id }) => unfinished.includes(id));

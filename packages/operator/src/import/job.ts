@@ -9,9 +9,9 @@ import {
 } from '@slotmesh/slot-migration/internal';
 import { all, refuse, retry } from './errors.ts';
 import { readLibraries } from './libraries.ts';
-import type { ImportOutput } from './ports.ts';
+import type { ImportHost, ImportOutput } from './ports.ts';
 import { nameOf } from './servers.ts';
-import { importCommand, type Shard, type Target } from './target.ts';
+import { importCommand, type Shard, Target } from './target.ts';
 import type { StopSignal, Task } from './tasks.ts';
 
 /** How long a step waits for the replicas of the cluster, while clients of the source write and while they cannot. */
@@ -24,6 +24,21 @@ export interface Job {
   uniqueId(): string;
   /** Notes a failure that is being retried. */
   disrupted(reason: string): void;
+}
+
+/** The same failure is not noted again within this time. */
+const REPEAT_MS = 5000;
+
+export function newJob({ time, cluster, output, uniqueId }: ImportHost): Job {
+  const notedAtMs = new Map<string, number>();
+  const disrupted = (reason: string): void => {
+    const nowMs = time.monotonicMs();
+    for (const [text, atMs] of notedAtMs) if (nowMs - atMs > REPEAT_MS) notedAtMs.delete(text);
+    if (notedAtMs.has(reason)) return;
+    notedAtMs.set(reason, nowMs);
+    output.note(`Trying again: ${reason}`);
+  };
+  return { target: new Target(cluster), output, uniqueId, disrupted };
 }
 
 /** What an import will do. */

@@ -41,6 +41,11 @@ export class Target {
     this.#survey = new ClusterSurvey(access);
   }
 
+  /** Also those without slots. */
+  nodes(): Task<SurveyedNode[]> {
+    return this.#survey.nodes();
+  }
+
   /** @throws Disruption unless each slot has one primary that answers */
   *shards(): Task<Shard[]> {
     const nodes = yield* this.#survey.nodes();

@@ -13,6 +13,7 @@ export {
   shapeProblem,
 } from '../admin/cluster-record.ts';
 export { extensionsOf } from '../admin/extensions.ts';
+export { type Setting, storesSettings } from '../admin/settings.ts';
 export { crossingsOf, crossingsText } from '../admin/single-shard.ts';
 export { isSingleShard } from '../admin/survey.ts';
 export {
@@ -53,3 +54,5 @@ export type {
 } from '../import/ports.ts';
 export { StopSignal, type Task } from '../import/tasks.ts';
 export { ValueDigest } from '../import/value-digest.ts';
+export type { LoggedData, RewindCommand, RewindHost, Scratch } from '../rewind/ports.ts';
+export { Rewind, type RewindPlan, type RewindResult } from '../rewind/rewind.ts';

@@ -12,7 +12,7 @@ import { refuse } from '../errors.ts';
 import type { OpenFiles } from '../ports.ts';
 
 /** The snapshot of files that have only commands. A checksum of 0 is not checked. */
-const EMPTY_RDB = 'REDIS0009\xff\0\0\0\0\0\0\0\0';
+export const EMPTY_RDB = 'REDIS0009\xff\0\0\0\0\0\0\0\0';
 /** `redis-cli --rdb -` leaves the mark that ends the transfer, and a shell may add a line end. */
 const TRAILER = /^([0-9a-f]{40})?\s*$/;
 const TRAILER_BYTES_MAX = 64;

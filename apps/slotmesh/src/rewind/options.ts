@@ -1,0 +1,127 @@
+// The command line of `slotmesh rewind`.
+
+import { credentialsOf, splitAddresses } from '@slotmesh/cluster/internal';
+import {
+  type Address,
+  CONNECTION_FLAGS,
+  CONNECTION_HELP,
+  createTlsClient,
+  parseFlags,
+  readDestination,
+  type TlsClient,
+} from '@slotmesh/connect';
+import type { Extension } from '@slotmesh/extension';
+import { Config } from '@slotmesh/node';
+import type { RewindCommand } from '@slotmesh/operator/internal';
+import { DirectiveError } from '@slotmesh/server';
+import { parseTime } from '../aof/time.ts';
+import { UsageError } from '../errors.ts';
+
+export const USAGE: string = `Usage: slotmesh rewind ADDRESS [--until TIME [--match PATTERN] [--missing-only] | --continue | --abort]
+
+Gives a running cluster its data of an earlier time. Going back is a new write, so it can be undone too.
+Without --until it lists the times that it can reach, and each FLUSHALL and FLUSHDB in them.
+ADDRESS is host:port or the URL of any node, or a list: db1:6379,db2:6379.
+
+Example:
+  slotmesh rewind 127.0.0.1:7000 --until 10m --match 'user:*' --missing-only
+
+Options:
+  --until TIME           2027-03-01T12:00:05Z, Unix seconds or milliseconds, or 90s, 10m, 2h, 1d ago
+  --match PATTERN        only these keys, while clients work
+  --missing-only         only keys that do not exist now, while clients work
+  --continue             finishes a whole rewind that was interrupted
+  --abort                undoes it
+  --loadmodule PATH      an extension of the nodes; may be repeated
+  --dry-run              only show how many keys would return, change and go
+  --yes                  do not ask before the start
+  --json                 one JSON object per line
+
+Connection, with one login for all nodes:
+${CONNECTION_HELP}
+Exit codes: 0 done, 1 failed, 2 wrong command line, 3 stopped before the end, 130 ended by a second Ctrl-C.
+`;
+
+const [TEXT, SWITCH] = [{ type: 'string' }, { type: 'boolean' }] as const;
+const FLAGS = {
+  ...{ until: TEXT, match: TEXT, 'missing-only': SWITCH, continue: SWITCH, abort: SWITCH },
+  ...{ 'dry-run': SWITCH, yes: SWITCH, json: SWITCH, help: SWITCH },
+  loadmodule: { type: 'string', multiple: true },
+} as const;
+const UNIT_MS: Readonly<Record<string, number>> = {
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+const PATTERN_LENGTH_MAX = 4096;
+
+export interface RewindOptions {
+  readonly command: RewindCommand;
+  readonly addresses: readonly Address[];
+  readonly credentials: ReturnType<typeof credentialsOf>;
+  readonly tls: TlsClient | undefined;
+  readonly extensions: readonly Extension[];
+  readonly isDryRun: boolean;
+  readonly isConfirmed: boolean;
+  readonly isJson: boolean;
+}
+
+/** Null if help is asked for. @throws UsageError, OptionError */
+export function parseOptions(
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): RewindOptions | null {
+  const { values, positionals } = parseFlags(args, { ...CONNECTION_FLAGS, ...FLAGS });
+  if (values.help) return null;
+  if (positionals.length > 1)
+    throw new UsageError('rewind takes one ADDRESS. Give the time with --until');
+  const { addresses, login, tls } = readDestination(
+    values,
+    positionals.flatMap(splitAddresses),
+    environment,
+  );
+  if (addresses.length === 0) throw new UsageError('rewind needs the address of a node: host:port');
+  if (login.database) throw new UsageError('rewind concerns all databases: leave out the database');
+  const { until, match, 'missing-only': missingOnly } = values;
+  if ([until !== undefined, values.continue, values.abort].filter(Boolean).length > 1) {
+    throw new UsageError('give only one of --until, --continue and --abort');
+  }
+  if (until === undefined && (match !== undefined || missingOnly))
+    throw new UsageError('--match and --missing-only need --until');
+  // An unset variable of the shell must not mean all keys.
+  if (match === '' || (match?.length ?? 0) > PATTERN_LENGTH_MAX)
+    throw new UsageError(`--match must have 1 to ${PATTERN_LENGTH_MAX} characters`);
+  const goal = values.continue ? 'continue' : values.abort ? 'abort' : 'list';
+  return {
+    command: { until: until === undefined ? goal : timeOf(until), match, missingOnly },
+    addresses,
+    credentials: credentialsOf(login),
+    tls: createTlsClient(tls, addresses),
+    extensions: extensionsOf(values.loadmodule ?? []),
+    isDryRun: values['dry-run'] ?? false,
+    isConfirmed: values.yes ?? false,
+    isJson: values.json ?? false,
+  };
+}
+
+function timeOf(text: string): RewindCommand['until'] {
+  const [, count, unit] = /^(\d{1,5}(?:\.\d+)?)([smhd])$/.exec(text.trim()) ?? [];
+  if (count !== undefined) return { agoMs: Math.round(Number(count) * UNIT_MS[unit]) };
+  if (/^\d{1,8}$/.test(text.trim()))
+    throw new UsageError(`--until ${text} lacks a unit, as in 90s or 10m`);
+  return { atMs: parseTime(text) };
+}
+
+/** Each is what follows `loadmodule` in a node's configuration. */
+function extensionsOf(lines: readonly string[]): readonly Extension[] {
+  const config = new Config();
+  try {
+    for (const line of lines) config.loadModule(line.split(' '));
+  } catch (error) {
+    throw error instanceof DirectiveError
+      ? new UsageError(`--loadmodule: ${error.message}`)
+      : error;
+  }
+  return config.extensions.added;
+}

@@ -1,0 +1,67 @@
+// Loads an append-only file into a server that exists only for this purpose, and gives its data as an RDB file.
+
+import { AofReader } from '@slotmesh/aof';
+import type { Extension } from '@slotmesh/extension';
+import type { Server } from '@slotmesh/server';
+import { MemoryServers } from './memory-servers.ts';
+
+interface LoggedData {
+  /** An RDB file. Null if the data begin empty. */
+  readonly snapshot: Iterable<Uint8Array> | null;
+  /** The bytes of each file of commands. */
+  readonly commands: readonly Iterable<Uint8Array>[];
+  readonly databases: number;
+}
+
+const KEYS_PER_STEP = 1024;
+
+/** No time passes at the server, so no key expires. Returns the memory that the data take. @internal */
+export function replayData(
+  { snapshot, commands, databases }: LoggedData,
+  write: (bytes: Uint8Array) => void,
+  extensions: readonly Extension[] = [],
+): number {
+  const directives = { 'cluster-enabled': 'yes', 'cluster-databases': String(databases) };
+  const servers = new MemoryServers(1, { directives, extensions, unixStartMs: 1000 });
+  const [node] = servers.nodes;
+  node.start();
+  servers.advance(100);
+  try {
+    const { server } = node;
+    const emptyBytes = server.keyspace.usedBytes;
+    if (snapshot !== null) {
+      const loader = server.persistence.openLoader(true);
+      for (const chunk of snapshot) loader.push(chunk);
+      loader.end();
+    }
+    runCommands(server, commands);
+    const usedBytes = server.keyspace.usedBytes - emptyBytes;
+    const writer = server.persistence.openBase([]);
+    for (let hasMore = true; hasMore; ) {
+      hasMore = writer.step(KEYS_PER_STEP);
+      while (writer.length > 0) write(writer.take());
+    }
+    writer.close();
+    return usedBytes;
+  } finally {
+    node.kill();
+  }
+}
+
+/** A command that fails would give other data than the shard has had. */
+function runCommands({ processor }: Server, files: LoggedData['commands']): void {
+  const replay = processor.openReplay();
+  const fail = (): never => {
+    throw new Error(replay.lastError);
+  };
+  for (const chunks of files) {
+    const reader = new AofReader();
+    replay.nextFile();
+    for (const chunk of chunks) {
+      reader.push(chunk);
+      do replay.apply(reader, fail);
+      while (replay.isPaused);
+    }
+  }
+  replay.close();
+}

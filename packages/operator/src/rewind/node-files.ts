@@ -1,0 +1,109 @@
+// The append-only files of one node, as they were when they were listed. Each is downloaded when it is first needed.
+
+import type { AofFile, AofFiles, Manifest } from '@slotmesh/aof';
+import { type Generation, generationsOf } from '@slotmesh/aof/internal';
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import { ReplyError } from '@slotmesh/resp';
+import { textOf } from '@slotmesh/resp/internal';
+import type { Server } from '../import/connection.ts';
+import { Disruption, errorOf } from '../import/errors.ts';
+import type { Job } from '../import/job.ts';
+import { megabytes } from '../import/preflight.ts';
+import { nameOf } from '../import/servers.ts';
+import type { Task } from '../import/tasks.ts';
+import type { Scratch } from './ports.ts';
+
+/** The reply to CLUSTER HISTORY LIST. */
+export interface Listing {
+  readonly nowMs: number;
+  readonly isComplete: boolean;
+  readonly manifest: Manifest | null;
+  readonly files: readonly {
+    readonly name: string;
+    readonly sizeBytes: number;
+    readonly modifiedMs: number;
+  }[];
+  readonly freeBytes: number | null;
+}
+
+/** @throws Disruption, ImportError */
+export function* listFiles({ target }: Job, server: Server): Task<Listing> {
+  const [reply] = yield* target.channel.call(server, [['CLUSTER', 'HISTORY', 'LIST']]);
+  return JSON.parse(textOf(reply));
+}
+
+export interface NodeFilesParts {
+  readonly job: Job;
+  readonly scratch: Scratch;
+  readonly server: Server;
+  readonly listing: Listing;
+  /** Null unless it is the primary of a shard. */
+  readonly slots: SlotSet | null;
+}
+
+export class NodeFiles implements AofFiles {
+  readonly server: Server;
+  readonly listing: Listing;
+  readonly slots: SlotSet | null;
+  /** The oldest first. */
+  readonly generations: readonly Generation[];
+  readonly #job: Job;
+  readonly #scratch: Scratch;
+  readonly #prefix: string;
+
+  constructor({ job, scratch, server, listing, slots }: NodeFilesParts) {
+    this.server = server;
+    this.listing = listing;
+    this.slots = slots;
+    this.generations = listing.manifest === null ? [] : generationsOf(listing.manifest);
+    this.#job = job;
+    this.#scratch = scratch;
+    this.#prefix = `${job.uniqueId()} `;
+  }
+
+  /** Null if the node lacks the file. */
+  entryOf(name: string): Listing['files'][number] | null {
+    return this.listing.files.find((one) => one.name === name) ?? null;
+  }
+
+  sizeOf(name: string): number | null {
+    return this.entryOf(name)?.sizeBytes ?? null;
+  }
+
+  /** Only what {@link fetch} has got. */
+  read(name: string, start: number, end: number): Iterable<Uint8Array> {
+    return this.#scratch.read(this.#prefix + name, start, end);
+  }
+
+  /** Gets at least this many bytes of a file, or all. @throws Disruption if the node has lost it meanwhile */
+  *fetch({ name }: AofFile, bytes: number = Number.POSITIVE_INFINITY): Task<void> {
+    const { target, output } = this.#job;
+    const sizeBytes = this.sizeOf(name) ?? 0;
+    const own = this.#prefix + name;
+    const node = nameOf(this.server);
+    for (let at = this.#scratch.sizeOf(own) ?? 0; at < Math.min(bytes, sizeBytes); ) {
+      const command = ['CLUSTER', 'HISTORY', 'READ', name, String(at)];
+      const [reply] = yield* target.channel.exchange(this.server, [command]);
+      const isGone =
+        reply instanceof ReplyError
+          ? reply.message.includes('no such file')
+          : reply instanceof Uint8Array && reply.length === 0;
+      if (isGone) throw new Disruption(`${node} has removed ${name} meanwhile`);
+      if (!(reply instanceof Uint8Array)) throw errorOf(reply, node, 'CLUSTER HISTORY');
+      this.#scratch.append(own, reply.subarray(0, sizeBytes - at));
+      at += reply.length;
+      output.status(`${megabytes(Math.min(at, sizeBytes))} of ${name} read from ${node}`, {
+        phase: 'reading',
+      });
+    }
+  }
+
+  /** Frees the room of a download. */
+  forget({ name }: AofFile): void {
+    this.#scratch.remove(this.#prefix + name);
+  }
+
+  forgetAll(): void {
+    for (const file of this.listing.files) this.#scratch.remove(this.#prefix + file.name);
+  }
+}

@@ -1,0 +1,44 @@
+// What a rewind needs from the program that runs it, beside the surroundings of an import.
+
+import type { AofFiles } from '@slotmesh/aof';
+import type { ImportHost } from '../import/ports.ts';
+
+/** Files that exist until the tool ends. */
+export interface Scratch extends AofFiles {
+  /** Creates the file if needed. @throws ImportError */
+  append(name: string, bytes: Uint8Array): void;
+  remove(name: string): void;
+}
+
+/** What a server would load. Each chunk is valid until the next one. */
+export interface LoggedData {
+  /** An RDB file. Null if the data begin empty. */
+  readonly snapshot: Iterable<Uint8Array> | null;
+  /** The bytes of each file of commands. */
+  readonly commands: readonly Iterable<Uint8Array>[];
+  readonly databases: number;
+}
+
+export interface RewindHost extends ImportHost {
+  readonly scratch: Scratch;
+  /** Loads the data as a node would, and passes them on as an RDB file. Returns the memory that they take. It may throw any error. */
+  replay(data: LoggedData, write: (bytes: Uint8Array) => void): number;
+}
+
+/** What the operator has asked for. */
+export interface RewindCommand {
+  /** A Unix time, or a time before the present by the cluster's clocks. `continue` and `abort` concern an unfinished rewind. */
+  readonly until:
+    | { readonly atMs: number }
+    | { readonly agoMs: number }
+    | 'list'
+    | 'continue'
+    | 'abort';
+  /** A glob pattern. With it or with `missingOnly`, clients keep working. */
+  readonly match?: string | undefined;
+  readonly missingOnly?: boolean | undefined;
+}
+
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

@@ -1,0 +1,256 @@
+// `slotmesh rewind`: decides from the shards' records and histories what to do. docs/internals/rewind.md has the design.
+
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { GlobPattern } from '@slotmesh/glob';
+import { briefly, count } from '@slotmesh/slot-migration/internal';
+import { refuse, retry } from '../import/errors.ts';
+import { type Job, newJob } from '../import/job.ts';
+import { nameOf } from '../import/servers.ts';
+import type { Shard } from '../import/target.ts';
+import { Scheduler, type StopSignal, type Task } from '../import/tasks.ts';
+import { rewindKeys } from './partial.ts';
+import { compare, type Difference, keysOf, type PastPart, replayPart, type Scope } from './past.ts';
+import { type RewindCommand, type RewindHost, timeText } from './ports.ts';
+import { Reach, timesText } from './reach.ts';
+import {
+  finishRewind,
+  liftFence,
+  requireRoom,
+  type Unfinished,
+  unfinishedOf,
+  WholeRewind,
+} from './whole.ts';
+
+/** What a rewind will do. */
+export interface RewindPlan {
+  readonly lines: readonly string[];
+  /** For programs. They can be written as JSON. */
+  readonly steps: readonly object[];
+  /** Null if there is nothing to do. It ends with the signal's reason if that stops it. */
+  readonly start: ((signal: StopSignal) => Task<RewindResult>) | null;
+  /** What the operator has to do if it ends early. */
+  readonly afterStop?: string;
+}
+
+export interface RewindResult {
+  readonly text: string;
+  /** The time of the data, and the time that undoes the rewind. */
+  readonly untilMs?: number;
+  readonly undoMs?: number;
+}
+
+/** A single shard has 16, whatever `cluster-databases` says. */
+const DATABASES_MIN = 16;
+const WAYS_ON = "'rewind ADDRESS --continue' finishes it, and 'rewind ADDRESS --abort' undoes it";
+const AFTER_WHOLE = `If clients are still kept out, ${WAYS_ON}.`;
+
+/** One run of the tool. */
+export class Rewind {
+  readonly #command: RewindCommand;
+  readonly #host: RewindHost;
+  readonly #job: Job;
+  readonly #scheduler: Scheduler;
+  /** A time such as `10m` counts from the first look at the cluster. */
+  #untilMs: number | null = null;
+
+  constructor(command: RewindCommand, host: RewindHost) {
+    this.#command = command;
+    this.#host = host;
+    this.#job = newJob(host);
+    this.#scheduler = new Scheduler(host.time);
+  }
+
+  /** Runs `plan()`, or the `start` of a plan. */
+  run<T>(task: Task<T>, done: (result: T) => void, failed: (error: unknown) => void): void {
+    this.#scheduler.run(task, done, failed);
+  }
+
+  close(): void {
+    this.#job.target.close();
+  }
+
+  /** Changes nothing. @throws ImportError, MigrationError */
+  *plan(): Task<RewindPlan> {
+    // A wrong address or password is no reason to try again.
+    yield* this.#job.target.nodes();
+    return yield* retry(null, this.#job.disrupted, () => this.#plan());
+  }
+
+  *#plan(): Task<RewindPlan> {
+    const job = this.#job;
+    const { until, match, missingOnly = false } = this.#command;
+    const shards = yield* job.target.shards();
+    requireSupport(shards);
+    const begun = unfinishedOf(shards);
+    const open = () => Reach.open(job, this.#host.scratch, shards);
+    if (until === 'list') return yield* list(yield* open(), begun);
+    const isWhole = match === undefined && !missingOnly;
+    if (begun !== null && !isWhole) refuse(`a rewind is under way: ${WAYS_ON}`);
+    if (begun !== null) return yield* this.#planRest(shards, begun, open);
+    if (typeof until === 'string')
+      return { lines: ['Nothing to do: no rewind is under way.'], steps: [], start: null };
+    const reach = yield* open();
+    this.#untilMs ??= 'atMs' in until ? until.atMs : reach.nowMs - until.agoMs;
+    const untilMs = this.#untilMs;
+    const parts = yield* this.#past(reach, untilMs);
+    const difference = yield* compare(job, shards, parts, scopeOf(match, missingOnly));
+    const { returning, changing, going, expired, counts } = difference;
+    const steps = [{ untilMs, returning, changing, going, expired }];
+    const lines = summaryOf(untilMs, match, difference);
+    if (returning + changing + going === 0)
+      return { lines: [...lines, 'Nothing to do.'], steps, start: null };
+    if (isWhole) {
+      yield* requireRoom(job, shards, parts, counts);
+      lines.push(
+        'Clients get LOADING until it has finished. All writes since that time are undone, also those that come before you confirm.',
+      );
+      return {
+        lines,
+        steps,
+        ...whole(new WholeRewind(job, parts, counts, untilMs, null), untilMs),
+      };
+    }
+    const start = function* (signal: StopSignal): Task<RewindResult> {
+      yield* rewindKeys(job, signal, parts, difference, missingOnly);
+      return { text: `The keys have their data of ${timeText(untilMs)}`, untilMs };
+    };
+    lines.push('Clients keep working meanwhile.');
+    return {
+      lines,
+      steps,
+      start,
+      afterStop: `The same command with --until ${timeText(untilMs)} continues.`,
+    };
+  }
+
+  *#past(reach: Reach, untilMs: number): Task<PastPart[]> {
+    const found = yield* reach.find(untilMs);
+    const numbers = (yield* this.#job.target.nodes()).map(({ report }) => report?.databases ?? 0);
+    const databases = Math.max(DATABASES_MIN, ...numbers);
+    return found.map((source) => {
+      this.#job.output.step(
+        `Load the history of slots ${briefly(source.slots)} from ${nameOf(source.files.server)}`,
+      );
+      return replayPart(this.#host, source, databases);
+    });
+  }
+
+  /** The same command continues, also with a time such as `10m`. Another date changes the goal. */
+  *#planRest(
+    shards: readonly Shard[],
+    begun: Unfinished,
+    open: () => Task<Reach>,
+  ): Task<RewindPlan> {
+    const job = this.#job;
+    const { until } = this.#command;
+    const wantedMs = typeof until === 'object' && 'atMs' in until ? until.atMs : begun.untilMs;
+    const subject = `the interrupted rewind to ${timeText(begun.untilMs)}`;
+    const only = (line: string, work: () => Task<void>, result: RewindResult): RewindPlan => ({
+      lines: [line],
+      steps: [],
+      afterStop: AFTER_WHOLE,
+      *start() {
+        yield* work();
+        return result;
+      },
+    });
+    if (begun.state === 'done') {
+      if (until === 'abort' || wantedMs !== begun.untilMs) {
+        refuse(
+          `a shard serves the data of ${subject} already. Finish it with --continue; --until ${timeText(begun.undoMs)} undoes it then`,
+        );
+      }
+      return only(
+        `Finish ${subject}.`,
+        () => finishRewind(job, begun.id, begun.partCount),
+        resultOf(begun.untilMs, begun.undoMs),
+      );
+    }
+    if (until === 'abort' && begun.state === 'fenced') {
+      return only(`Give up ${subject}, which has changed no key.`, () => liftFence(job), {
+        text: 'The cluster serves its former data',
+      });
+    }
+    const untilMs = until === 'abort' ? begun.undoMs : wantedMs;
+    const parts = yield* this.#past(yield* open(), untilMs);
+    const counts = new Uint32Array(SLOT_COUNT);
+    let keys = 0;
+    for (const part of parts) for (const batch of keysOf(part, counts)) keys += batch.length;
+    const isSame = untilMs === begun.untilMs;
+    if (!isSame && until !== 'abort') yield* requireRoom(job, shards, parts, counts);
+    const verb = isSame ? 'Continue' : until === 'abort' ? 'Undo' : 'Replace';
+    const line = `${verb} ${subject}: the cluster gets the ${count(keys, 'key')} of ${timeText(untilMs)}.`;
+    return {
+      lines: [line],
+      steps: [{ untilMs, keys }],
+      ...whole(new WholeRewind(job, parts, counts, untilMs, begun), untilMs),
+    };
+  }
+}
+
+function whole(rewind: WholeRewind, untilMs: number): Pick<RewindPlan, 'start' | 'afterStop'> {
+  return {
+    afterStop: AFTER_WHOLE,
+    *start(signal) {
+      return resultOf(untilMs, yield* rewind.run(signal));
+    },
+  };
+}
+
+function resultOf(untilMs: number, undoMs: number): RewindResult {
+  const text = `The cluster serves the data of ${timeText(untilMs)}. To undo that, rewind with --until ${timeText(undoMs)}`;
+  return { text, untilMs, undoMs };
+}
+
+/** A replica may have to continue. @throws ImportError */
+function requireSupport(shards: readonly Shard[]): void {
+  for (const shard of shards) {
+    const replicas = shard.replicas.flatMap(({ name, report }) =>
+      report ? { name, info: report.info } : [],
+    );
+    const older = [{ name: nameOf(shard), info: shard.info }, ...replicas].find(
+      ({ info }) => !info.has('aof_history_limit_seconds'),
+    );
+    if (older !== undefined)
+      refuse(`${older.name} cannot rewind: that needs a later release of slotmesh`);
+  }
+}
+
+function scopeOf(text: string | undefined, missingOnly: boolean): Scope {
+  if (text === undefined) return { match: null, missingOnly };
+  const pattern = new GlobPattern(new TextEncoder().encode(text));
+  return { match: { text, matches: (key) => pattern.matches(key) }, missingOnly };
+}
+
+function summaryOf(
+  untilMs: number,
+  match: string | undefined,
+  { returning, changing, going, expired }: Difference,
+): string[] {
+  const scope = match === undefined ? '' : ` for the keys that match ${JSON.stringify(match)}`;
+  return [
+    `Going back to ${timeText(untilMs)}${scope}: ${count(returning, 'key')} would return, ${changing} change and ${going} go.`,
+    ...(expired > 0
+      ? [`${count(expired, 'key')} of that time expired since, and will not return.`]
+      : []),
+  ];
+}
+
+function* list(reach: Reach, begun: Unfinished | null): Task<RewindPlan> {
+  const { times, events, omitted } = yield* reach.list();
+  if (times.length === 0) refuse(timesText(times).replace('No', 'no'));
+  const lines = [
+    ...times.map(([from, to]) => `It can reach ${timeText(from)} to ${timeText(to)}.`),
+    ...(omitted > 0 ? [`${count(omitted, 'earlier event')} not shown.`] : []),
+    ...events.map(({ atMs, what, slots }) => {
+      const where = slots.count === SLOT_COUNT ? '' : ` at the shard of slots ${briefly(slots)}`;
+      return `${timeText(atMs)}  ${what}${where}`;
+    }),
+    ...(events.length > 0
+      ? ['With --until and one of these times, the data are those just before the event.']
+      : []),
+    ...(begun === null ? [] : [`A rewind to ${timeText(begun.untilMs)} is under way: ${WAYS_ON}.`]),
+  ];
+  const steps = [...times.map(([fromMs, toMs]) => ({ fromMs, toMs })), ...events];
+  return { lines, steps, start: null };
+}

@@ -1,0 +1,279 @@
+// Rewinds all data, as an import of the past: docs/internals/rewind.md. Each step reads the shards' records, so any run can continue.
+//
+// 1. All shards are fenced. They keep their data, and from now on their history.
+// 2. The record gets a time at which all were fenced. Going to that time undoes the rewind.
+// 3. Each shard is emptied, and loads its keys of the past.
+// 4. The shards serve clients again.
+
+import { latin1Bytes } from '@slotmesh/resp/internal';
+import { keyCountOf } from '@slotmesh/slot-migration';
+import {
+  formatImportRecord,
+  formatRewindSource,
+  type ImportRecord,
+  type RewindSource,
+  rewindOf,
+} from '@slotmesh/slot-migration/internal';
+import { all, Disruption, ImportError, refuse, retry } from '../import/errors.ts';
+import { EMPTY_RDB } from '../import/file/file-source.ts';
+import { finish, type Job, REPLICAS_MS_MAX } from '../import/job.ts';
+import { megabytes } from '../import/preflight.ts';
+import { nameOf } from '../import/servers.ts';
+import { sendSnapshot } from '../import/snapshot-sender.ts';
+import { importCommand, type Shard } from '../import/target.ts';
+import { given, type StopSignal, sleep, type Task } from '../import/tasks.ts';
+import { listFiles } from './node-files.ts';
+import type { PastPart } from './past.ts';
+
+/** A rewind that has begun at some shard. */
+export interface Unfinished extends RewindSource {
+  readonly id: string;
+  /** `fenced`: all shards have their former data. `done`: a shard serves the past already. */
+  readonly state: ImportRecord['state'];
+  readonly partCount: number;
+}
+
+/** Null if no shard is in a rewind. @throws ImportError during an import */
+export function unfinishedOf(shards: readonly Shard[]): Unfinished | null {
+  const busy = shards.filter(({ isImporting }) => isImporting);
+  if (busy.length === 0) return null;
+  if (busy.some(({ record }) => rewindOf(record) === null))
+    refuse("an import is under way. Finish it, or give 'import --abort'");
+  const id = busy[0].record?.id;
+  const rank = ({ state, revision }: Unfinished): number =>
+    state === 'done' ? Number.MAX_SAFE_INTEGER : 2 * revision + Number(state === 'copying');
+  return shards
+    .flatMap(({ record }): Unfinished[] => {
+      const source = rewindOf(record);
+      return record !== null && record.id === id && source !== null
+        ? [{ ...source, id, state: record.state, partCount: record.parts.length }]
+        : [];
+    })
+    .reduce((a, b) => (rank(b) > rank(a) ? b : a));
+}
+
+/** The past may have been a little above the limit, as a store is after its last write. */
+const MEMORY_SLACK = 1.05;
+const CLOCK_GAP_MS_MAX = 30_000;
+
+function* clocksOf({ target }: Job): Task<number[]> {
+  return (yield* target.nodes()).flatMap(({ report }) =>
+    report === null ? [] : [Math.floor(Number(report.info.get('server_time_usec')) / 1000)],
+  );
+}
+
+/** `counts`: the keys of the past in each slot. @throws ImportError */
+export function* requireRoom(
+  job: Job,
+  shards: readonly Shard[],
+  parts: readonly PastPart[],
+  counts: Uint32Array,
+): Task<void> {
+  const clocks = yield* clocksOf(job);
+  if (Math.max(...clocks) - Math.min(...clocks) > CLOCK_GAP_MS_MAX)
+    refuse("the clocks of the nodes differ, so it could not be undone. 'check' names them");
+  for (const shard of shards) {
+    const sumOf = (bytesOf: (part: PastPart) => number): number =>
+      parts.reduce(
+        (sum, part) =>
+          sum +
+          (bytesOf(part) * keysIn(part.slots.intersection(shard.slots), counts)) /
+            (keysIn(part.slots, counts) || 1),
+        0,
+      );
+    const memoryBytes = sumOf((part) => part.memoryBytes);
+    // The commands that load the data, and the base of the rewrite after them.
+    const diskBytes = 2 * sumOf((part) => part.sizeBytes);
+    const replicas = shard.replicas.flatMap(({ id, report }) =>
+      report ? { node: id, ...report } : [],
+    );
+    for (const server of [shard, ...replicas]) {
+      const limit =
+        Number(server.info.get('maxmemory')) || Number(server.info.get('total_system_memory'));
+      if (limit > 0 && memoryBytes > MEMORY_SLACK * limit + 1e6) {
+        refuse(
+          `${nameOf(server)} would get ${megabytes(memoryBytes)}, and has memory for ${megabytes(limit)}. Nothing was changed`,
+        );
+      }
+      const { freeBytes } = yield* listFiles(job, server);
+      if (freeBytes !== null && freeBytes < diskBytes) {
+        refuse(
+          `${nameOf(server)} needs ${megabytes(diskBytes)} on its disk, and has ${megabytes(freeBytes)}. Nothing was changed`,
+        );
+      }
+    }
+  }
+}
+
+function keysIn(slots: Iterable<number>, counts: Uint32Array): number {
+  let sum = 0;
+  for (const slot of slots) sum += counts[slot];
+  return sum;
+}
+
+/** Only while all shards have their former data. */
+export function* liftFence({ target, disrupted }: Job): Task<void> {
+  yield* retry(null, disrupted, function* () {
+    const fenced = (yield* target.shards()).filter(
+      ({ isImporting, record }) => isImporting && rewindOf(record) !== null,
+    );
+    yield* target.replicate(fenced, importCommand('ABORT'), REPLICAS_MS_MAX);
+  });
+}
+
+export function* finishRewind(job: Job, id: string, partCount: number): Task<void> {
+  yield* finish(job, id, new Array<number>(partCount).fill(0), null);
+}
+
+export class WholeRewind {
+  readonly #job: Job;
+  readonly #parts: readonly PastPart[];
+  readonly #counts: Uint32Array;
+  readonly #id: string;
+  #source: RewindSource;
+
+  constructor(
+    job: Job,
+    parts: readonly PastPart[],
+    counts: Uint32Array,
+    untilMs: number,
+    begun: Unfinished | null,
+  ) {
+    this.#job = job;
+    this.#parts = parts;
+    this.#counts = counts;
+    this.#id = begun?.id ?? job.uniqueId();
+    const revision = begun === null ? 0 : begun.revision + Number(begun.untilMs !== untilMs);
+    this.#source = { untilMs, undoMs: begun?.undoMs ?? 0, revision };
+  }
+
+  /** Returns the time that undoes it. */
+  *run(signal: StopSignal): Task<number> {
+    const job = this.#job;
+    if (this.#source.undoMs === 0) {
+      try {
+        yield* retry(signal, job.disrupted, () => this.#prepare());
+      } catch (error) {
+        yield* liftFence(job);
+        throw error;
+      }
+    }
+    const { undoMs } = this.#source;
+    job.output.step('Replace the data');
+    yield* retry(signal, job.disrupted, (progressed) => this.#fill(signal, progressed));
+    yield* retry(signal, job.disrupted, () => this.#awaitClocks(undoMs));
+    yield* finishRewind(job, this.#id, this.#parts.length);
+    return undoMs;
+  }
+
+  #begin(shard: Shard, state: 'fenced' | 'copying'): Task<unknown> {
+    const parts = this.#parts.map(({ slots }) => ({ slots, position: null }));
+    const source = formatRewindSource(this.#source);
+    const text = formatImportRecord({
+      version: 1,
+      id: this.#id,
+      source,
+      state,
+      slots: shard.slots,
+      parts,
+    });
+    return this.#job.target.replicate([shard], importCommand('BEGIN', text), REPLICAS_MS_MAX);
+  }
+
+  /** It is repeated, because without durable writes a failover can lose the fence. */
+  *#fence(): Task<void> {
+    const open = (yield* this.#job.target.shards()).filter(({ record }) => record?.id !== this.#id);
+    yield* all(open.map((shard) => this.#begin(shard, 'fenced')));
+  }
+
+  *#prepare(): Task<void> {
+    const job = this.#job;
+    job.output.step('Keep clients out');
+    yield* this.#fence();
+    // A later run has to find the same files.
+    for (const { source } of this.#parts) {
+      const { files } = yield* listFiles(job, source.files.server);
+      const gone = source.names.find((name) => !files.some((file) => file.name === name));
+      if (gone !== undefined)
+        refuse(`${nameOf(source.files.server)} has removed ${gone} meanwhile. Nothing was changed`);
+    }
+    const undoMs = Math.max(...(yield* clocksOf(job)));
+    yield* this.#awaitClocks(undoMs);
+    this.#source = { ...this.#source, undoMs };
+  }
+
+  /** All later notes of the time have to be after that one. */
+  *#awaitClocks(timeMs: number): Task<void> {
+    for (;;) {
+      const leftMs = timeMs + 1 - Math.min(...(yield* clocksOf(this.#job)));
+      if (leftMs <= 0 || leftMs > 2 * CLOCK_GAP_MS_MAX) return;
+      yield* sleep(Math.min(leftMs, 1000));
+    }
+  }
+
+  #isCurrent({ record }: Shard): boolean {
+    const isSame =
+      record?.state === 'copying' && record.source === formatRewindSource(this.#source);
+    return (
+      isSame &&
+      String(record.parts.map(({ slots }) => slots)) ===
+        String(this.#parts.map(({ slots }) => slots))
+    );
+  }
+
+  *#fill(signal: StopSignal, progressed: () => void): Task<void> {
+    const { target } = this.#job;
+    yield* this.#fence();
+    const fenced = yield* target.shardsOf(this.#id);
+    yield* all(
+      fenced
+        .filter((shard) => !this.#isCurrent(shard))
+        .map((shard) => this.#begin(shard, 'copying')),
+    );
+    for (const part of this.#parts.keys()) {
+      const shards = yield* target.shardsOf(this.#id);
+      const lacking = shards.filter(({ record }) => !record.parts[part]?.position);
+      if (lacking.length === 0) continue;
+      yield* this.#load(signal, lacking, part);
+      progressed();
+    }
+    const shards = yield* target.shardsOf(this.#id);
+    for (const shard of shards) {
+      const isLoaded =
+        this.#isCurrent(shard) && shard.record.parts.every(({ position }) => position !== null);
+      if (!isLoaded)
+        throw new Disruption(`${nameOf(shard)} has lost a part of the data in a failover`);
+      const [found, wanted] = [keyCountOf(shard.info), keysIn(shard.slots, this.#counts)];
+      if (found !== wanted)
+        throw new ImportError(
+          'DATA_DIFFER',
+          `${nameOf(shard)} has ${found} keys, and should have ${wanted}`,
+        );
+    }
+    yield* target.replicate(shards, importCommand('STATE', this.#id, 'COPYING'), REPLICAS_MS_MAX);
+  }
+
+  /** A shard that has no slot of the part gets an empty file. */
+  *#load(
+    signal: StopSignal,
+    shards: readonly (Shard & { readonly record: ImportRecord })[],
+    part: number,
+  ): Task<void> {
+    const { target, output } = this.#job;
+    const { slots, chunks, sizeBytes } = this.#parts[part];
+    const loaded = (copiedBytes: number): void => {
+      const text = `${megabytes(copiedBytes)} of ${megabytes(sizeBytes)} written, part ${part + 1} of ${this.#parts.length}`;
+      output.status(text, { phase: 'copying', part, copiedBytes });
+    };
+    for (const isConcerned of [false, true]) {
+      const own = shards.filter((shard) => shard.slots.intersects(slots) === isConcerned);
+      if (own.length === 0) continue;
+      const pieces = (isConcerned ? chunks() : [latin1Bytes(EMPTY_RDB)])[Symbol.iterator]();
+      const transfer = { access: target.access, shards: own, record: own[0].record, part, signal };
+      yield* sendSnapshot({ ...transfer, loaded: isConcerned ? loaded : () => undefined }, () =>
+        given(pieces.next().value ?? null),
+      );
+      yield* target.broadcast(own, [importCommand('LOADED', this.#id, part, 'file', 0)]);
+    }
+  }
+}
