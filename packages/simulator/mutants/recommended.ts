@@ -98,6 +98,83 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     foundBy: ['S7'],
     seedsMean: 1,
   },
+  {
+    name: 'old-flag-counts-as-change',
+    breaks: 'A node that returns with its old flags undoes a later change of a setting.',
+    edits: [
+      {
+        file: 'server/src/features/definitions/saved-flags.ts',
+        find: 'before.includes(value) ?',
+        replace: "before.includes(value) && (kind === 'users' || value === null) ?",
+      },
+    ],
+    options: { incidents: ['settings'] },
+    foundBy: ['S11'],
+    seedsMean: 2,
+  },
+  {
+    name: 'node-needs-its-password',
+    breaks: 'The secret does not prove a node, so a changed password stops replication.',
+    edits: [
+      {
+        file: 'server/src/security/link-security.ts',
+        find: 'return this.#secrets.includes(tls.secret);',
+        replace: 'return false;',
+      },
+    ],
+    options: { incidents: ['settings'] },
+    foundBy: ['S11', 'F6'],
+    seedsMean: 1,
+  },
+  {
+    name: 'rewind-lets-clients-in',
+    breaks: 'Clients are served while a rewind has only a part of the data.',
+    edits: [
+      {
+        file: 'commands/src/engine/state-checks.ts',
+        find: 'server.importState.isActive && command.keys.length > 0',
+        replace:
+          'server.importState.isActive && !server.importState.isRewinding && command.keys.length > 0',
+      },
+    ],
+    options: { incidents: ['rewind'] },
+    foundBy: ['S12'],
+    seedsMean: 3,
+  },
+  {
+    name: 'undo-names-the-wrong-time',
+    breaks:
+      'The time that should undo a rewind is not one at which the shards had their former data.',
+    edits: [
+      {
+        file: 'operator/src/rewind/whole.ts',
+        find: 'this.#source = { ...this.#source, undoMs };',
+        replace: 'this.#source = { ...this.#source, undoMs: this.#source.untilMs };',
+      },
+    ],
+    options: { incidents: ['rewind'] },
+    foundBy: ['S12'],
+    seedsMean: 3,
+  },
+  {
+    name: 'rewind-takes-a-later-base',
+    breaks: 'A rewind starts from a base that has later writes.',
+    edits: [
+      {
+        file: 'operator/src/rewind/states.ts',
+        find: 'const fromMs = isNoted ? noteMs : this.#writtenMs;',
+        replace: 'const fromMs = isNoted ? 0 : this.#writtenMs;',
+      },
+      {
+        file: 'operator/src/rewind/history.ts',
+        find: 'reachedMs > timeMs &&',
+        replace: 'reachedMs < 0 &&',
+      },
+    ],
+    options: { incidents: ['rewind'] },
+    foundBy: ['S12'],
+    seedsMean: 2,
+  },
 ];
 
 export const RECOMMENDED: readonly Mutant[] = ROWS.map((row) => ({

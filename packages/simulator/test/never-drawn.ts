@@ -16,6 +16,7 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
     'slotmesh-join slotmesh-shards slotmesh-replicas slotmesh-durable slotmesh-join-patience',
   'They only choose the defaults of other directives.': 'slotmesh-preset slotmesh-memory-limit',
   'The world has no such source.': 'slotmesh-password-file slotmesh-password-env',
+  'The simulated disks do not say how full they are.': 'slotmesh-aof-history-disk-percent',
   'Only a cache may lose its data.': 'slotmesh-disposable slotmesh-durable-eviction',
   'The runs with `import` set the port, and their clients expect the defaults of the others.':
     'slotmesh-sentinel-port slotmesh-sentinel-name slotmesh-sentinel-announce-port slotmesh-sentinel-tls',

@@ -14,8 +14,10 @@ import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { IncidentWatch } from './incident-watch.ts';
 import type { OneServerClients } from './one-server/clients.ts';
 import { loseReplies } from './one-server/link-faults.ts';
+import { rewindAll } from './rewinds.ts';
 import { rollBackFolder } from './rollback.ts';
 import type { Scene } from './scene.ts';
+import { changeWhileAway } from './stored-settings.ts';
 import type { Writer } from './writer.ts';
 
 interface IncidentParts {
@@ -62,6 +64,17 @@ export const INCIDENTS: readonly Incident[] = [
     title: 'an operator takes a store back to the time before a FLUSHALL',
     needsFiles: true,
     play: rollBack,
+  },
+  {
+    name: 'rewind',
+    title: 'an operator rewinds a running store after a mistake, and may undo that',
+    needsFiles: true,
+    play: rewind,
+  },
+  {
+    name: 'settings',
+    title: 'users and settings change by a flag, and by commands while a node is away',
+    play: ({ scene, dice }) => changeWhileAway(scene, dice),
   },
 ];
 
@@ -181,6 +194,14 @@ function* rollBack({ scene, writer, clients, dice }: IncidentParts): Story {
         `${node.index} has ${sizeOf(node)} keys, and ${keyCount} were restored`,
     );
   }
+}
+
+function* rewind({ scene, writer, clients, dice }: IncidentParts): Story {
+  yield* writer.stop();
+  yield* clients.pause();
+  clients.unsubscribe();
+  yield SPREAD_MS;
+  yield* rewindAll(scene, dice);
 }
 
 // ---- steps

@@ -8,14 +8,16 @@ import { describe } from '../durable-writes/key-history.ts';
 import { Traffic } from '../durable-writes/traffic.ts';
 import { demand } from '../join-runs/rules.ts';
 import type { Phases } from '../phases.ts';
-import { type Story, Timers } from '../story.ts';
+import { play, type Story, Timers } from '../story.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import { passwordOf } from '../world/directives.ts';
 import { Filling } from './filling.ts';
 import { IncidentWatch } from './incident-watch.ts';
 import { INCIDENTS } from './incidents.ts';
 import { OneServerClients } from './one-server/clients.ts';
+import { rewindSomeKeys } from './rewinds.ts';
 import { Scene } from './scene.ts';
+import { changeSomething, disagreement } from './stored-settings.ts';
 import { Writer } from './writer.ts';
 
 /** The share of runs whose faults begin before the cluster exists. */
@@ -23,6 +25,9 @@ const FOUNDING_CHANCE = 0.15;
 const OPERATION_EVERY_MS = 80;
 /** By then the locks of the clients have expired, so that an incident sees only its own writes. */
 const EXPIRY_MS = 3000;
+/** The share of runs in which the operator changes users and settings among the faults, and that in which it rewinds keys. */
+const OPERATOR_CHANCE = 0.5;
+const CHANGE_EVERY_MS = 700;
 const HTTP_CHANCE = 0.25;
 /** The proxy's default. */
 const PROXY_NODE_TIMEOUT_S = 15;
@@ -35,6 +40,7 @@ export class RecommendedRun {
   readonly #oneServer: OneServerClients;
   readonly #watch: IncidentWatch;
   readonly #clients: Timers;
+  #isRewinding = false;
 
   /** To be called before the first event of the world. */
   constructor(world: ClusterWorld) {
@@ -98,6 +104,31 @@ export class RecommendedRun {
       () =>
         (dice.chance(HTTP_CHANCE) ? this.#http : this.#traffic).act(dice.pick(history.busySlots)),
     );
+    this.#operate();
+  }
+
+  #operate(): void {
+    const scene = this.#scene;
+    const { world } = scene;
+    const { history, options } = world;
+    const dice = world.dice('stored state');
+    if (dice.chance(OPERATOR_CHANCE)) {
+      this.#clients.repeat(
+        () => dice.exponential(history.isHealed ? 1e6 : CHANGE_EVERY_MS),
+        () => history.isHealed || changeSomething(scene, dice),
+      );
+    }
+    if (dice.chance(OPERATOR_CHANCE) && !options.cache && options.fill !== 'memory')
+      play(world, this.#rewind());
+  }
+
+  *#rewind(): Story {
+    const { world } = this.#scene;
+    const dice = world.dice('rewinds');
+    this.#isRewinding = true;
+    for (let round = 0; !world.history.isHealed; round++)
+      yield* rewindSomeKeys(this.#scene, dice, round);
+    this.#isRewinding = false;
   }
 
   *audit(phases: Phases): Story {
@@ -108,6 +139,8 @@ export class RecommendedRun {
     phases.convergedMs = world.nowMs - healedMs;
     phases.enter('auditing');
     this.#clients.stop();
+    yield scene.eventually('S12', () => (this.#isRewinding ? 'a rewind does not end' : null));
+    yield scene.eventually('S11', () => disagreement(scene));
     yield* this.#filling.fill();
     yield* this.#judgeClients();
     yield* this.#oneServer.pause();

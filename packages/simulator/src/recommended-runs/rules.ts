@@ -11,4 +11,6 @@ export const RECOMMENDED_RULES: Readonly<Record<string, string>> = {
   S8: 'A command through the proxy gets no error if its shard returns with its data within `retry-seconds`',
   S9: 'A command through the proxy gets its true reply, and runs once. After an error it has run at most once',
   S10: 'A subscriber at the proxy gets each acknowledged message once and in order. Only a gap disconnects it',
+  S11: 'All nodes end with the same users and settings. The latest change wins, and old flags undo nothing',
+  S12: 'A rewind gives the data of its time, keeps clients out until then, continues after a kill, and can be undone',
 };

@@ -1,0 +1,186 @@
+// The operator goes back in time: with some keys among all faults, and with the whole store in an incident.
+
+import { fileKeys } from '@slotmesh/operator/internal';
+import { latin1, ReplyError } from '@slotmesh/resp';
+import { countUp } from '../collections.ts';
+import { firstFault, type Verdict } from '../invariants/invariant.ts';
+import { demand } from '../join-runs/rules.ts';
+import { textOf } from '../judge/replies.ts';
+import type { Dice } from '../random.ts';
+import type { Story } from '../story.ts';
+import { APPLICATION_PREFIX, tagOf } from '../world/keys.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import { RewindTool } from './rewind-tool.ts';
+import type { Scene } from './scene.ts';
+
+const ATTEMPTS_MAX = 12;
+const STEPS = ['BEGIN', 'BEGIN', 'SNAPSHOT', 'LOADED', 'STATE', 'FINISH'];
+
+/** A time that no write so far is after, and that every later write is after, whichever node takes it. */
+function* markTime({ pods }: Scene): Story<number> {
+  const clocks = (): number[] => pods.all.map(({ clockMs }) => clockMs);
+  const atMs = Math.ceil(Math.max(...clocks()));
+  while (Math.min(...clocks()) <= atMs + 1) yield Math.max(2, atMs + 2 - Math.min(...clocks()));
+  return atMs;
+}
+
+function anyAddress({ pods }: Scene, dice: Dice): SimulatedNode['place'] {
+  return dice.pick(pods.active.length > 0 ? pods.active : pods.all).place;
+}
+
+/** S12 for a part of the keys. The tool may fail or refuse, but if it succeeds, the keys are those of that time. */
+export function* rewindSomeKeys(scene: Scene, dice: Dice, round: number): Story {
+  const prefix = `${APPLICATION_PREFIX}past${round}`;
+  const [a, b, c] = ['a', 'b', 'c'].map(
+    (name) => `${prefix}${name}{${tagOf(dice.pick(scene.slots))}}`,
+  );
+  yield* scene.insist([
+    ['SET', a, 'old'],
+    ['HSET', b, 'field', 'old'],
+  ]);
+  const atMs = yield* markTime(scene);
+  yield* scene.insist([
+    ['SET', a, 'new'],
+    ['DEL', b],
+    ['SET', c, 'new'],
+  ]);
+  yield dice.logarithmic(10, 3000);
+  const missingOnly = dice.chance(0.5);
+  const tool = new RewindTool(scene.world, anyAddress(scene, dice), {
+    until: { atMs },
+    match: `${prefix}[abc]*`,
+    missingOnly,
+  });
+  yield* tool.ended(scene);
+  countUp(scene.outcomes, `rewinds of some keys: ${tool.ending}`);
+  demand('S12', tool.text.includes('cannot be loaded') && tool.text);
+  if (tool.ending !== 'done') return;
+  const replies = yield* scene.insist([
+    ['GET', a],
+    ['HGET', b, 'field'],
+    ['EXISTS', c],
+  ]);
+  const [found, wanted] = [
+    replies.map(textOf).join().replaceAll('"', ''),
+    missingOnly ? 'new,old,1' : 'old,old,0',
+  ];
+  demand('S12', found !== wanted && `after a rewind, ${prefix} has ${found}, and not ${wanted}`);
+}
+
+/** The digest of each key that does not expire. */
+function imageOf({ server }: SimulatedNode): Map<string, string> {
+  const writer = server.persistence.openBase([]);
+  const pieces: Uint8Array[] = [];
+  for (let hasMore = true; hasMore; ) {
+    hasMore = writer.step(1024);
+    while (writer.length > 0) pieces.push(writer.take());
+  }
+  writer.close();
+  const keys = [...fileKeys(pieces)].flat().filter(({ expiry }) => expiry === '-1');
+  return new Map(keys.map(({ database, key, digest }) => [`${database} ${latin1(key)}`, digest]));
+}
+
+type Images = ReadonlyMap<string, ReadonlyMap<string, string>>;
+
+function shardIdOf({ topology }: SimulatedNode): string {
+  return topology.shardIdOf(topology.self);
+}
+
+function imagesOf({ pods }: Scene): Images {
+  const primaries = pods.active.filter(({ topology }) => topology.isVoter(topology.self));
+  return new Map(primaries.map((node) => [shardIdOf(node), imageOf(node)]));
+}
+
+function differenceTo({ pods }: Scene, images: Images): Verdict {
+  return firstFault(pods.active, (node) => {
+    const [found, wanted] = [imageOf(node), images.get(shardIdOf(node))];
+    const names = wanted === undefined ? [] : [...found.keys(), ...wanted.keys()];
+    const name = names.find((one) => found.get(one) !== wanted?.get(one));
+    return (
+      name !== undefined &&
+      `${node.index} has ${found.get(name)} at ${name}, and not ${wanted?.get(name)}`
+    );
+  });
+}
+
+/** One node of the first shard crashes or loses its disk, and returns. */
+function strike(scene: Scene, dice: Dice, node: SimulatedNode): void {
+  if (!node.isUp) return;
+  if (dice.chance(0.3)) scene.pods.wipe(node);
+  else node.stop(dice.pick(['killed', 'powerLost'] as const), dice);
+  scene.world.after(Math.ceil(dice.logarithmic(100, 6000)), () => node.isUp || node.start());
+}
+
+/** Runs the tool until it succeeds. Its first run may be killed, or meet a crash. */
+function* goTo(scene: Scene, dice: Dice, atMs: number, before: Images): Story<number | undefined> {
+  const { world, shard } = scene;
+  let ambush = dice.chance(0.75) ? dice.pick(STEPS) : null;
+  for (let attempt = 1; ; attempt++) {
+    const tool: RewindTool = new RewindTool(
+      world,
+      anyAddress(scene, dice),
+      { until: { atMs } },
+      (step) => {
+        if (step !== ambush || (step === 'BEGIN' && dice.chance(0.5))) return;
+        ambush = null;
+        world.after(Math.floor(dice.exponential(10)), () => {
+          if (dice.chance(0.6)) tool.kill();
+          if (dice.chance(0.6)) strike(scene, dice, dice.chance(0.7) ? shard[0] : dice.pick(shard));
+        });
+      },
+    );
+    yield* tool.ended(scene);
+    yield 100;
+    yield scene.rest('S12');
+    if (tool.ending === 'done') return tool.undoMs;
+    demand(
+      'S12',
+      (attempt === ATTEMPTS_MAX || tool.ending !== 'killed') &&
+        `the rewind ends with ${tool.ending}: ${tool.text}`,
+    );
+    const records = scene.pods.active.map(({ server }) => server.processor.dataset.importState);
+    const [primary] = scene.shard;
+    if (primary.server.processor.dataset.importState.isActive) {
+      primary.send([['GET', `{${tagOf(scene.slots[0])}}`]], (reply) =>
+        demand('S12', !(reply instanceof ReplyError) && 'a client is served during a rewind'),
+      );
+    }
+    if (records.every(({ isActive }) => isActive) && dice.chance(0.5)) {
+      const undo = new RewindTool(world, anyAddress(scene, dice), { until: 'abort' });
+      yield* undo.ended(scene);
+      demand('S12', undo.ending !== 'done' && `--abort ends with ${undo.ending}: ${undo.text}`);
+      yield scene.rest('S12');
+      demand('S12', differenceTo(scene, before));
+      countUp(scene.outcomes, 'aborted rewinds');
+    }
+  }
+}
+
+/** S12 for the whole store, which has no clients meanwhile. It ends with the data that it has begun with. */
+export function* rewindAll(scene: Scene, dice: Dice): Story {
+  const right = imagesOf(scene);
+  const atMs = yield* markTime(scene);
+  const key = (name: string): string => `${APPLICATION_PREFIX}${name}{${tagOf(scene.slots[0])}}`;
+  yield* scene.insist(
+    dice.chance(0.6)
+      ? [['FLUSHALL'], ['SET', key('later'), '1']]
+      : [
+          ['DEL', key('ballast0'), key('ballast1')],
+          ['SET', key('ballast2'), '1'],
+        ],
+  );
+  if (dice.chance(0.5)) for (const node of scene.shard) node.send([['BGREWRITEAOF']]);
+  yield dice.logarithmic(10, 2000);
+  if (dice.chance(0.5)) strike(scene, dice, scene.shard[0]);
+  yield 100;
+  yield scene.rest('S12');
+  const wrong = imagesOf(scene);
+  const undoMs = yield* goTo(scene, dice, atMs, wrong);
+  demand('S12', differenceTo(scene, right));
+  if (undoMs === undefined || dice.chance(0.6)) return;
+  const redoMs = yield* goTo(scene, dice, undoMs, right);
+  demand('S12', differenceTo(scene, wrong));
+  yield* goTo(scene, dice, redoMs ?? atMs, wrong);
+  demand('S12', differenceTo(scene, right));
+  countUp(scene.outcomes, 'undone rewinds');
+}
