@@ -112,7 +112,7 @@ export function* restore(
   const keys = backup.shards.reduce((sum, shard) => sum + shard.keys, 0);
   const libraries = librariesOf(backup).length;
   const headroom = new Headroom(run, backup.shards);
-  let isDone = false;
+  let isDone = backup.lost?.count === 0;
   const step: Step = {
     kind: 'work',
     text: backup.lost
@@ -140,11 +140,11 @@ export function* restore(
       return stages();
     },
     remarks: isResumed ? ['This continues an interrupted restore.'] : [],
-    whenDone: 'the backup is restored',
+    whenDone:
+      "no shard of the backup is lost. Name lost slots with --slots, or bring deleted keys back with 'rewind'",
   };
 }
 
-/** @throws AdminError if nothing is lost */
 function* lostPartOf(
   cluster: ClusterAccess,
   nodes: readonly LiveNode[],
@@ -165,11 +165,6 @@ function* lostPartOf(
     };
     const shards = yield* lostShards(search, backup.shards);
     lost = shards.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
-  }
-  if (lost.count === 0) {
-    refuse(
-      "no shard of the backup is lost. Name the lost slots with --slots, or bring deleted keys back with 'rewind'",
-    );
   }
   const shards = backup.shards
     .map((shard) => ({ ...shard, slots: shard.slots.intersection(lost) }))

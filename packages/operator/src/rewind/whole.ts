@@ -18,7 +18,7 @@ import { all, Disruption, ImportError, refuse, retry } from '../import/errors.ts
 import { EMPTY_RDB } from '../import/file/file-source.ts';
 import { finish, type Job, REPLICAS_MS_MAX } from '../import/job.ts';
 import { megabytes } from '../import/preflight.ts';
-import { nameOf } from '../import/servers.ts';
+import { nameOf, serverOf } from '../import/servers.ts';
 import { sendSnapshot } from '../import/snapshot-sender.ts';
 import { importCommand, type Shard } from '../import/target.ts';
 import { given, type StopSignal, sleep, type Task } from '../import/tasks.ts';
@@ -191,13 +191,19 @@ export class WholeRewind {
     job.output.step('Keep clients out');
     yield* this.#fence();
     // A later run has to find the same files.
+    const nodes = yield* job.target.nodes();
     for (const { source } of this.#parts) {
-      const { files } = yield* listFiles(job, source.files.server);
+      const node = nodes.find(
+        ({ id, report }) => id === source.files.server.node && report !== null,
+      );
+      if (node === undefined) continue;
+      const { files } = yield* listFiles(job, serverOf(node));
       const gone = source.names.find((name) => !files.some((file) => file.name === name));
       if (gone !== undefined)
         refuse(`${nameOf(source.files.server)} has removed ${gone} meanwhile. Nothing was changed`);
     }
-    const undoMs = Math.max(...(yield* clocksOf(job)));
+    // The last write may be of this very millisecond, and the time of a flush means the data before it.
+    const undoMs = Math.max(...(yield* clocksOf(job))) + 1;
     yield* this.#awaitClocks(undoMs);
     this.#source = { ...this.#source, undoMs };
   }

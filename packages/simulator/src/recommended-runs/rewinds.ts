@@ -6,6 +6,7 @@ import { countUp } from '../collections.ts';
 import { firstFault, type Verdict } from '../invariants/invariant.ts';
 import { demand } from '../join-runs/rules.ts';
 import { textOf } from '../judge/replies.ts';
+import type { Wait } from '../liveness/drill.ts';
 import type { Dice } from '../random.ts';
 import type { Story } from '../story.ts';
 import { APPLICATION_PREFIX, tagOf } from '../world/keys.ts';
@@ -131,7 +132,13 @@ function* goTo(scene: Scene, dice: Dice, atMs: number, before: Images): Story<nu
     );
     yield* tool.ended(scene);
     yield 100;
-    yield scene.rest('S12');
+    // The steward waits for the end of a rewind.
+    const rest = scene.rest('S12') as Extract<Wait, object>;
+    const ask = (): Verdict => {
+      const verdict = rest.ask();
+      return tool.ending !== 'done' && verdict?.includes('cut-over') ? null : verdict;
+    };
+    yield { ...rest, ask };
     if (tool.ending === 'done') return tool.undoMs;
     demand(
       'S12',
