@@ -6,6 +6,7 @@ import {
   RETIRED_DIRECTIVES,
 } from '../../../../packages/server/src/config/table/index.ts';
 import { MEANINGS } from '../../../../packages/server/src/config/table/meanings.ts';
+import { isShared } from '../../../../packages/server/src/config/table/shared.ts';
 import { WITHOUT_EFFECT } from '../../../../packages/server/src/config/table/without-effect.ts';
 
 /** Directives that have another effect than in Redis. */
@@ -83,6 +84,7 @@ ${DIFFERENCES.map(([what, how]) => `- ${what}: ${how}`).join('\n')}
 ## In use
 
 CONFIG SET can change them, unless the table says otherwise. A switch takes \`yes\` or \`no\`, and its row describes \`yes\`.
+A cluster can [store the shared ones](settings.md) for all its nodes. Every other directive belongs to one node.
 
 ${Object.entries(MEANINGS).map(topic).join('\n\n')}
 
@@ -124,6 +126,8 @@ function row({ name, standard, fixed, guarded }: Directive, meaning: string): st
     ? ' Set at the start only.'
     : guarded
       ? ' CONFIG SET needs `enable-protected-configs`.'
-      : '';
+      : isShared({ name })
+        ? ' Shared.'
+        : '';
   return `| \`${name}\` | ${value} | ${meaning}${note} |`;
 }
