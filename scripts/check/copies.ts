@@ -43,6 +43,7 @@ const OWN_VALUES: Table = {
   'apps/node': ['ConfigFileError', 'ListenError', 'StartError', 'TlsError'],
   'apps/proxy': ['LineError', 'OptionError', 'TlsError'],
   'apps/slotmesh': [
+    'Stopped',
     'AdminError',
     'AofError',
     'ConfigFileError',

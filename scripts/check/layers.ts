@@ -63,6 +63,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     'operator',
     pure(
       'crc16-slots',
+      'glob',
       'machine',
       'rdb',
       'replication',
@@ -125,6 +126,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     'memory-host',
     {
       imports: [
+        'aof',
         'crc16-slots',
         'machine',
         'resp',

@@ -285,6 +285,7 @@ async function importData(
   }
 }
 
+/** Asks the operator at the terminal. @throws UsageError */
 export async function confirm(isJson: boolean): Promise<boolean> {
   if (isJson || !process.stdin.isTTY) {
     throw new UsageError('nobody can be asked here: add --yes or --dry-run');

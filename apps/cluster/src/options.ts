@@ -328,6 +328,7 @@ function splitWords(name: string, form: CommandForm, words: readonly string[], v
   return { addressWords: words.slice(0, count).flatMap(splitAddresses), operands };
 }
 
+/** Undefined without a password. The password follows that of `login`. */
 export function credentialsOf(login: Login): CoordinatorOptions['credentials'] {
   const { user, password } = login;
   if (password === undefined || (password === '' && user === undefined)) return undefined;

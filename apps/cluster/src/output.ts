@@ -67,6 +67,7 @@ export interface OutputStream {
 
 const CLEAR_LINE = '\r\x1b[K';
 
+/** Lines for people. */
 export class TextOutput implements ToolOutput {
   readonly intervalMs: number;
   isCopying = false;

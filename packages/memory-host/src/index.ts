@@ -45,8 +45,6 @@ export {
   type MemoryServersOptions,
 } from './memory-servers.ts';
 export { Pace, WebTime } from './real-time/pace.ts';
-/** @internal */
-export { replayData } from './replay-data.ts';
 export { Schedule } from './schedule.ts';
 export type { SocketItem, VirtualSocket } from './socket.ts';
 export { DROPPED, HELD, LOST, type NetworkConditions, VirtualNetwork } from './virtual-network.ts';

@@ -15,7 +15,7 @@ interface LoggedData {
 
 const KEYS_PER_STEP = 1024;
 
-/** No time passes at the server, so no key expires. Returns the memory that the data take. @internal */
+/** No time passes at the server, so no key expires. Returns the memory that the data take. */
 export function replayData(
   { snapshot, commands, databases }: LoggedData,
   write: (bytes: Uint8Array) => void,

@@ -10,6 +10,7 @@ import type { ImportAccess, ImportHost, Wire } from '@slotmesh/operator/internal
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { type NodeAddress, NoReply } from '@slotmesh/slot-migration';
 
+/** The clock and the timers of this process. */
 export const TIME: ImportHost['time'] = {
   monotonicMs: () => performance.now(),
   after(delayMs, task) {

@@ -100,6 +100,7 @@ function emptyReport(file: ListedFile, sizeBytes: number): FileReport {
   };
 }
 
+/** Reads a file to its end, and verifies its checksums. */
 export function reportOn(file: ListedFile, files: AofFiles): FileReport {
   const sizeBytes = files.sizeOf(file.name);
   if (sizeBytes === null) return missingFile(file, 'the manifest lists it, but it does not exist');

@@ -15,6 +15,7 @@ import {
 } from './file-report.ts';
 import { earliestTimeOf, type Moment, momentsOf } from './moments.ts';
 
+/** A base with the incremental files that continue it. */
 export interface Generation {
   /** Only the newest generation may lack it: its data begin empty. */
   readonly base: AofFile | null;

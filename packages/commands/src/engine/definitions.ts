@@ -18,10 +18,9 @@ export function storedSettings({ server }: CommandContext): ClusterSettingsPort 
   return settings?.isStored ? settings : null;
 }
 
-/** Like {@link awaitDefinitions}. */
-export function awaitSettings({ session }: CommandContext): void {
-  session.awaitedDefinitions ??= new Set();
-  session.awaitedDefinitions.add('settings');
+/** Like {@link awaitDefinitions}. A reply that waits for the users also waits for the settings. */
+export function awaitSettings(context: CommandContext): void {
+  awaitDefinitions(context, 'users');
 }
 
 /** The ACL file has the present users, so the next start must not take it for a change. */

@@ -199,7 +199,7 @@ export class Session {
   /** The same for reads: the offset that the members must have applied, unless the leader has a lease. @internal */
   awaitedMark = 0;
   /** Set by commands that change users or libraries which the cluster keeps equal. The host holds the reply, and clears this field. */
-  awaitedDefinitions: Set<DefinitionKind | 'settings'> | null = null;
+  awaitedDefinitions: Set<DefinitionKind> | null = null;
 
   /** Between MULTI and EXEC; else null. */
   transaction: Transaction | null = null;

@@ -19,6 +19,7 @@ export interface LoggedData {
   readonly databases: number;
 }
 
+/** The surroundings of one run. */
 export interface RewindHost extends ImportHost {
   readonly scratch: Scratch;
   /** Loads the data as a node would, and passes them on as an RDB file. Returns the memory that they take. It may throw any error. */
@@ -37,8 +38,4 @@ export interface RewindCommand {
   /** A glob pattern. With it or with `missingOnly`, clients keep working. */
   readonly match?: string | undefined;
   readonly missingOnly?: boolean | undefined;
-}
-
-export function timeText(timeMs: number): string {
-  return new Date(timeMs).toISOString();
 }

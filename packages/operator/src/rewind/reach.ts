@@ -9,8 +9,9 @@ import type { Shard } from '../import/target.ts';
 import type { Task } from '../import/tasks.ts';
 import { type Found, findTime, visitHistory } from './history.ts';
 import { listFiles, NodeFiles } from './node-files.ts';
-import { type Scratch, timeText } from './ports.ts';
+import type { Scratch } from './ports.ts';
 import type { HistoryEvent, State } from './states.ts';
+import { timeText } from './time-text.ts';
 
 type Claim = Pick<State, 'slots' | 'isGuess'>;
 type Span = Claim & { readonly fromMs: number; toMs: number };

@@ -10,8 +10,9 @@ import type { Shard } from '../import/target.ts';
 import { Scheduler, type StopSignal, type Task } from '../import/tasks.ts';
 import { rewindKeys } from './partial.ts';
 import { compare, type Difference, keysOf, type PastPart, replayPart, type Scope } from './past.ts';
-import { type RewindCommand, type RewindHost, timeText } from './ports.ts';
+import type { RewindCommand, RewindHost } from './ports.ts';
 import { Reach, timesText } from './reach.ts';
+import { timeText } from './time-text.ts';
 import {
   finishRewind,
   liftFence,
@@ -32,6 +33,7 @@ export interface RewindPlan {
   readonly afterStop?: string;
 }
 
+/** What a rewind has done. */
 export interface RewindResult {
   readonly text: string;
   /** The time of the data, and the time that undoes the rewind. */

@@ -1,6 +1,6 @@
 // `slotmesh rewind` against servers in memory.
 
-import { replayData } from '@slotmesh/memory-host';
+import { replayData } from '@slotmesh/memory-host/internal';
 import { encodeCommands } from '@slotmesh/resp';
 import { NoReply } from '@slotmesh/slot-migration';
 import {

@@ -1,5 +1,6 @@
 import { MemoryFiles } from '@slotmesh/memory-host';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { timeText } from '../../src/rewind/time-text.ts';
 import { Killed, type Site } from '../admin/site.ts';
 import { primaries, range, running, shape, until } from './joined.ts';
 import { launch, protectedStore, replace, restart } from './protected.ts';
@@ -39,6 +40,11 @@ function filled(shards = 1, directives = {}, spares = 0) {
   const time = mark(site);
   return { site, expectKeys, time, right: digests(site) };
 }
+
+it('writes times as Date does', () => {
+  const times = range(3000).map((i) => (i - 500) * 1_999_999_999);
+  expect(times.map(timeText)).toEqual(times.map((timeMs) => new Date(timeMs).toISOString()));
+});
 
 describe('a whole rewind', () => {
   it('says what it does, undoes a FLUSHALL on all nodes, and can be undone', () => {

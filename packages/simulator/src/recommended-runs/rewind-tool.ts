@@ -1,6 +1,7 @@
 // One process of `slotmesh rewind`. It is the tool that ships, with its temporary files in memory.
 
-import { replayData, VirtualProcess } from '@slotmesh/memory-host';
+import { VirtualProcess } from '@slotmesh/memory-host';
+import { replayData } from '@slotmesh/memory-host/internal';
 import {
   type ImportAccess,
   ImportError,

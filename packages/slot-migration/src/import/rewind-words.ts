@@ -11,6 +11,7 @@ export interface RewindSource {
   readonly revision: number;
 }
 
+/** The `source` of the record. */
 export function formatRewindSource({ untilMs, undoMs, revision }: RewindSource): string {
   return `rewind ${untilMs} ${undoMs} ${revision}`;
 }
@@ -25,10 +26,12 @@ export function rewindOf(record: { readonly source: string } | null): RewindSour
 
 const NO_SLOTS = 'none';
 
+/** As one word. */
 export function formatNoteSlots(slots: SlotSet): string {
   return slots.count === 0 ? NO_SLOTS : String(slots).replaceAll(' ', ',');
 }
 
+/** @throws SlotRangeError */
 export function parseNoteSlots(word: string): SlotSet {
   return word === NO_SLOTS ? SlotSet.EMPTY : SlotSet.parse(word.replaceAll(',', ' '));
 }

@@ -367,7 +367,8 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
 
   /** Has replies wait for the last change of each kind that the session has changed. */
   hold(replies: HeldReplies, session: Session): number {
-    const kinds = [...(session.awaitedDefinitions ?? [])];
+    const kinds: SyncedKind[] = [...(session.awaitedDefinitions ?? [])];
+    if (kinds.includes('users')) kinds.push('settings');
     session.awaitedDefinitions = null;
     const synced = kinds.flatMap((kind) => this.#synced.get(kind) ?? []);
     for (const one of synced) one.hold(replies);

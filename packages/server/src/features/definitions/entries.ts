@@ -102,7 +102,8 @@ export class EntryTable {
       const old = this.get(name);
       const isChange =
         !this.#isNeverDeleted && text !== null && old !== undefined && old.text !== null;
-      if (isChange) this.#create(name, text, old.bornMs, Math.max(nowMs, old.changedMs + 1));
+      if (isChange && !this.#isNeverDeleted)
+        this.#create(name, text, old.bornMs, Math.max(nowMs, old.changedMs + 1));
       else this.#create(name, text, Math.max(nowMs, (old?.bornMs ?? ADOPTED) + 1), 0);
     }
     this.#dropOldDeletions();
