@@ -106,7 +106,7 @@ it.each([
   ['check h', 'h is not an address: give host:port'],
   ['check h:1 h:2', 'unknown argument h:2'],
   ['check h:1 --wrong', "Unknown option '--wrong'"],
-  ['check h:1 --slots 5', '--slots is an option of move, not of check'],
+  ['check h:1 --slots 5', '--slots is an option of move, restore, not of check'],
   ['move h:1 --from a --slots 5', 'move needs --from, --to and --slots'],
   ['move h:1 --from a --to b --slots 5-x', "--slots: '5-x' is neither a slot nor a range of slots"],
   ['rebalance h:1 --strategy best', '--strategy must be even, weighted or adaptive, not best'],
@@ -136,6 +136,11 @@ it.each([
   [
     'import h:1 --from old:1 --stop-limit 1',
     '--stop-limit needs --cut-over, and a server in --from',
+  ],
+  ['restore h:1 saved --slots 5', '--slots needs --missing-only'],
+  [
+    'config h:1 set timeout',
+    'config takes ADDRESS alone, or with set NAME VALUE, reset NAME or store',
   ],
   ['fix h:1 --user me', '--user needs --pass'],
 ])('refuses "%s"', async (line, message) => {

@@ -115,6 +115,20 @@ describe('a password file', () => {
     }
   });
 
+  it('may be UTF-16 without a BOM, as for a node', () => {
+    expect(readPasswordFile(fileWith(utf16.subarray(2)))).toBe(password);
+  });
+
+  it('is read again when it has changed, unless it is half written', () => {
+    const path = fileWith('first');
+    const { login } = readDestination({ 'pass-file': path }, [], {});
+    const after = (text: string) => {
+      writeFileSync(path, text);
+      return login.password;
+    };
+    expect(['second', '', 'the third'].map(after)).toEqual(['second', 'second', 'the third']);
+  });
+
   it('is refused with the cause', () => {
     expect(() => readPasswordFile(fileWith('\ufeff\r\n'))).toThrow('is empty');
     expect(() => readPasswordFile(fileWith('  \n'))).toThrow('is empty');

@@ -36,6 +36,7 @@ class Site {
   secret = newSecret();
   flagsOf: (i: number) => string = () =>
     `--join ${this.addresses} --preset store --memory-limit 512mb`;
+  hasSecret = true;
   isWriting = true;
   #writer: Promise<void> = Promise.resolve();
 
@@ -80,8 +81,9 @@ class Site {
 
   start(i: number) {
     mkdirSync(join(this.directory, `data-${i}`), { recursive: true });
-    const own = `--dir data-${i} --bind 127.0.0.1 --port ${this.ports[i]} --slotmesh-secret-file ${this.directory}/secret`;
-    this.nodes[i] = this.run(`node ${this.flagsOf(i)} ${own}`);
+    const own = `--dir data-${i} --bind 127.0.0.1 --port ${this.ports[i]}`;
+    const secret = this.hasSecret ? ` --slotmesh-secret-file ${this.directory}/secret` : '';
+    this.nodes[i] = this.run(`node ${this.flagsOf(i)} ${own}${secret}`);
   }
 
   /** The primary, once it leads all three nodes. */
@@ -272,6 +274,40 @@ it(
       /2 keys would return, 0 change and 0 go.*To undo that/s,
     );
     expect(await site.ask(site.proxyPort, 'SCARD', 'marks')).toBe(count);
+  },
+  TEST_MS,
+);
+
+it(
+  'proves nodes by their certificates, and no client by another one of that authority',
+  async () => {
+    await Site.open();
+    const { serverFlags, clientFlags, remove } = testCertificates();
+    onTestFinished(remove);
+    const tlsPorts = site.morePorts.splice(0, 3);
+    const list = tlsPorts.map((port) => `127.0.0.1:${port}`).join();
+    site.hasSecret = false;
+    site.flagsOf = (i) =>
+      `--join ${list} --preset store --memory-limit 512mb --tls-port ${tlsPorts[i]} --tls-cluster yes --tls-replication yes ${serverFlags.join(' ')}`;
+    for (const i of ALL) site.start(i);
+    await site.ask(
+      site.ports[await site.leader()],
+      'ACL',
+      'SETUSER',
+      'default',
+      'resetpass',
+      '>second',
+    );
+    site.password = 'second';
+    const primary = await site.leader();
+    await site.nodes[primary].end('SIGKILL');
+    const write = () => Promise.any(site.ports.map((port) => site.ask(port, 'SET', 'a', '0')));
+    await eventually('another node serves', write, PATIENTLY);
+    site.start(primary);
+    expect(await site.ask(site.ports[await site.leader()], 'SET', 'a', '1')).toBe('OK');
+    const words = ['cli', '-p', `${tlsPorts[0]}`, ...clientFlags, 'AUTH', 'NODE', 'BY', 'LINK'];
+    const { stdout, stderr } = await new Program(site.directory, ...words).ended;
+    expect(stdout + stderr).toContain('ERR syntax error');
   },
   TEST_MS,
 );

@@ -8,13 +8,14 @@ import { argumentsOf } from '../../../../../scripts/testing/resp.ts';
 import { SERVED_COMMANDS } from '../../served-commands.ts';
 
 const { table } = SERVED_COMMANDS;
-const ON_ALL_KEYS = ['cluster|import', 'lostwrites'];
+const ON_ALL_KEYS = ['cluster|history', 'cluster|import', 'lostwrites'];
 /** They decide which node serves, like CLUSTER FAILOVER. */
 const ON_THE_CLUSTER = [
   'automation',
   'durable',
   'pauseslotmigrations',
   'resumeslotmigrations',
+  'settings',
   'single-shard',
 ].map((name) => `cluster|${name}`);
 const WITHOUT_DATA = ['cluster|events'];

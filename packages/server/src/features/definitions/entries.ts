@@ -100,8 +100,7 @@ export class EntryTable {
   change(changes: Changes, nowMs: number): void {
     for (const [name, text] of changes) {
       const old = this.get(name);
-      const isChange =
-        !this.#isNeverDeleted && text !== null && old !== undefined && old.text !== null;
+      const isChange = text !== null && old !== undefined && old.text !== null;
       if (isChange && !this.#isNeverDeleted)
         this.#create(name, text, old.bornMs, Math.max(nowMs, old.changedMs + 1));
       else this.#create(name, text, Math.max(nowMs, (old?.bornMs ?? ADOPTED) + 1), 0);
