@@ -1,5 +1,6 @@
 // `config`: its words, and the list of the settings that differ from the standard.
 
+import { readPasswordFile } from '@slotmesh/connect';
 import type { AdminCommand, SurveyedNode } from '@slotmesh/operator';
 import { type Setting, storesSettings } from '@slotmesh/operator/internal';
 import { UsageError } from './errors.ts';
@@ -12,12 +13,18 @@ export interface ShowConfig {
 export function readConfig([action, ...words]: readonly string[]): AdminCommand | ShowConfig {
   if (action === undefined) return { name: 'show-config' };
   if (action === 'store' && words.length === 0) return { name: 'config', action };
+  if ((action === 'add-password' || action === 'only-password') && words.length === 1) {
+    const password = readPasswordFile(words[0]);
+    return { name: 'config', action: 'password', password, isOnly: action === 'only-password' };
+  }
   if (action === 'reset' && words.length > 0) return { name: 'config', action, names: words };
   if (action === 'set' && words.length > 0 && words.length % 2 === 0) {
     const pairs = words.flatMap((word, i) => (i % 2 === 0 ? [[word, words[i + 1]] as const] : []));
     return { name: 'config', action, pairs };
   }
-  throw new UsageError('config takes ADDRESS alone, or with set NAME VALUE, reset NAME or store');
+  throw new UsageError(
+    'config takes ADDRESS alone, or with set NAME VALUE, reset NAME, add-password FILE, only-password FILE or store',
+  );
 }
 
 const ORIGINS: Readonly<Record<string, string>> = {

@@ -79,12 +79,15 @@ const COMMANDS: readonly CommandHelp[] = [
   },
   {
     name: 'config',
-    operands: 'ADDRESS [set NAME VALUE... | reset NAME... | store]',
+    operands:
+      'ADDRESS [set NAME VALUE... | reset NAME... | add-password FILE | only-password FILE | store]',
     summary: 'Shows each changed setting with its origin, or changes one for the whole cluster.',
     example: '127.0.0.1:7000 set notify-keyspace-events Ex',
     options: `
   set NAME VALUE             stores a shared setting, also for nodes that are down or join later
   reset NAME                 gives it the default, which may be that of the preset
+  add-password FILE          the user default also gets the password in this file
+  only-password FILE         it keeps no other one
   store                      a cluster begins to store its users, functions and settings`,
   },
   {

@@ -140,7 +140,7 @@ it.each([
   ['restore h:1 saved --slots 5', '--slots needs --missing-only'],
   [
     'config h:1 set timeout',
-    'config takes ADDRESS alone, or with set NAME VALUE, reset NAME or store',
+    'config takes ADDRESS alone, or with set NAME VALUE, reset NAME, add-password FILE, only-password FILE or store',
   ],
   ['fix h:1 --user me', '--user needs --pass'],
 ])('refuses "%s"', async (line, message) => {

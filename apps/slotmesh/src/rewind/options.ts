@@ -27,7 +27,7 @@ Example:
   slotmesh rewind 127.0.0.1:7000 --until 10m --match 'user:*' --missing-only
 
 Options:
-  --until TIME           2027-03-01T12:00:05Z, Unix seconds or milliseconds, or 90s, 10m, 2h, 1d ago
+  --until TIME           2027-03-01T12:00:05Z, Unix seconds or milliseconds, or how long ago: 90s, 10m, 2h, 1d
   --match PATTERN        only these keys, while clients work
   --missing-only         only keys that do not exist now, while clients work
   --continue             finishes a whole rewind that was interrupted
@@ -42,11 +42,11 @@ ${CONNECTION_HELP}
 Exit codes: 0 done, 1 failed, 2 wrong command line, 3 stopped before the end, 130 ended by a second Ctrl-C.
 `;
 
-const [TEXT, SWITCH] = [{ type: 'string' }, { type: 'boolean' }] as const;
+const [TEXTS, SWITCH] = [{ type: 'string', multiple: true }, { type: 'boolean' }] as const;
 const FLAGS = {
-  ...{ until: TEXT, match: TEXT, 'missing-only': SWITCH, continue: SWITCH, abort: SWITCH },
+  ...{ until: TEXTS, match: TEXTS, 'missing-only': SWITCH, continue: SWITCH, abort: SWITCH },
   ...{ 'dry-run': SWITCH, yes: SWITCH, json: SWITCH, help: SWITCH },
-  loadmodule: { type: 'string', multiple: true },
+  loadmodule: TEXTS,
 } as const;
 const UNIT_MS: Readonly<Record<string, number>> = {
   s: 1000,
@@ -83,7 +83,11 @@ export function parseOptions(
   );
   if (addresses.length === 0) throw new UsageError('rewind needs the address of a node: host:port');
   if (login.database) throw new UsageError('rewind concerns all databases: leave out the database');
-  const { until, match, 'missing-only': missingOnly } = values;
+  const [until, match] = (['until', 'match'] as const).map((flag) => {
+    if ((values[flag]?.length ?? 0) > 1) throw new UsageError(`give --${flag} only once`);
+    return values[flag]?.at(0);
+  });
+  const missingOnly = values['missing-only'];
   if ([until !== undefined, values.continue, values.abort].filter(Boolean).length > 1) {
     throw new UsageError('give only one of --until, --continue and --abort');
   }
@@ -106,7 +110,7 @@ export function parseOptions(
 }
 
 function timeOf(text: string): RewindCommand['until'] {
-  const [, count, unit] = /^(\d{1,5}(?:\.\d+)?)([smhd])$/.exec(text.trim()) ?? [];
+  const [, count, unit] = /^(\d{1,5}(?:\.\d+)?)([smhd])(?: ago)?$/.exec(text.trim()) ?? [];
   if (count !== undefined) return { agoMs: Math.round(Number(count) * UNIT_MS[unit]) };
   if (/^\d{1,8}$/.test(text.trim()))
     throw new UsageError(`--until ${text} lacks a unit, as in 90s or 10m`);

@@ -187,12 +187,13 @@ it(
     await recommended();
     await site.ask(site.proxyPort, 'CONFIG', 'SET', 'notify-keyspace-events', 'Ex');
     await site.ask(site.proxyPort, 'ACL', 'SETUSER', 'shop', 'on', '>pw');
-    await site.tool(`cli -p ${site.ports[0]} ACL SETUSER default >second`);
+    site.write('new-password', '\ufeffsecond\r\n');
+    await site.tool('config ADDRESS add-password new-password');
     await site.crash();
     site.write('password', 'second');
     site.password = 'second';
     await site.crash();
-    await site.tool(`cli -p ${site.ports[0]} ACL SETUSER default resetpass >second`);
+    await site.tool('config ADDRESS only-password new-password');
     await site.crash();
     for (const port of site.ports) {
       await expect(site.ask(port, 'AUTH', 'first')).rejects.toThrow(/WRONGPASS/);

@@ -435,6 +435,7 @@ export const CLUSTER = [
         arguments: [
           oneOf('action', [
             token('list', 'LIST'),
+            token('check', 'CHECK'),
             token('reset', 'RESET'),
             token('store', 'STORE'),
             token('found', 'FOUND'),

@@ -25,7 +25,7 @@ export interface ClusterSettingsPort {
     pairs: readonly (readonly [name: string, value: string])[],
     isLocal: boolean,
   ): ConfigSetOutcome;
-  /** Names the first of these that the cluster cannot store. */
+  /** Names the first of these that is no shared directive. */
   problemOf(names: readonly string[]): string | null;
   /** Gives shared directives their defaults. */
   reset(names: readonly string[]): string | null;

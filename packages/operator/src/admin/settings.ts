@@ -1,8 +1,14 @@
 // `config`: shows the changed settings of a cluster, changes those that it stores, and has it begin to store them.
 
+import { ReplyError } from '@slotmesh/resp';
 import { textOf } from '@slotmesh/resp/internal';
 import type { ClusterTask } from '@slotmesh/slot-migration';
-import type { ClusterAccess, Command, Run } from '@slotmesh/slot-migration/internal';
+import {
+  type ClusterAccess,
+  type Command,
+  errorOf,
+  type Run,
+} from '@slotmesh/slot-migration/internal';
 import { refuse } from './errors.ts';
 import { requireJoined } from './no-cluster.ts';
 import { listOf } from './node-names.ts';
@@ -20,6 +26,8 @@ import {
 /** A change of what a cluster stores for all its nodes. */
 export type ConfigRequest = { readonly name: 'config' } & (
   | { readonly action: 'store' }
+  /** Of the user `default`. With `isOnly` its other passwords end. */
+  | { readonly action: 'password'; readonly password: string; readonly isOnly: boolean }
   | { readonly action: 'set'; readonly pairs: readonly (readonly [name: string, value: string])[] }
   | { readonly action: 'reset'; readonly names: readonly string[] }
 );
@@ -194,21 +202,36 @@ function* store({ cluster }: Run, nodes: readonly SurveyedNode[]): ClusterTask<O
   return { stages, replan, remarks: left.size > 0 ? [remark] : [], whenDone };
 }
 
-/** Sends commands to one node, once, and waits until the others have the change. @throws AdminError */
-function changeStored(
+/** A node's refusal names the cause. The command itself is none that the operator has typed. */
+function* order(
+  cluster: ClusterAccess,
+  { id, name }: LiveNode,
+  command: Command,
+): ClusterTask<void> {
+  const [reply] = yield* cluster.exchange([{ node: id, commands: [command] }]);
+  if (reply instanceof ReplyError && reply.message.startsWith('ERR '))
+    refuse(reply.message.slice('ERR '.length));
+  const error = errorOf(reply, name, command.slice(0, 2));
+  if (error !== null) throw error;
+}
+
+/** Sends a command to one node, and waits until the others have the change. `names` are its directives. @throws AdminError */
+function* changeStored(
   { cluster }: Run,
   nodes: readonly SurveyedNode[],
   text: string,
   command: Command,
-): Operation {
+  names: readonly string[] = [],
+): ClusterTask<Operation> {
   const storing = nodes.filter(isLive).filter(storesSettings);
   const node = ownersOf(storing).at(0) ?? storing.at(0) ?? refuse(NOT_STORED);
+  if (names.length > 0) yield* order(cluster, node, ['CLUSTER', 'SETTINGS', 'CHECK', ...names]);
   let isSent = false;
   const step: Step = {
     kind: 'work',
     text,
     *run() {
-      yield* cluster.command(node.id, [command]);
+      yield* order(cluster, node, command);
       isSent = true;
     },
   };
@@ -235,10 +258,26 @@ export function* configure(run: Run, request: ConfigRequest): ClusterTask<Operat
   const nodes = yield* survey(run.cluster);
   requireJoined(nodes);
   if (request.action === 'store') return yield* store(run, nodes);
-  if (request.action === 'reset') {
-    const text = `Give ${request.names.join(', ')} the default at all nodes`;
-    return changeStored(run, nodes, text, ['CLUSTER', 'SETTINGS', 'RESET', ...request.names]);
+  if (request.action === 'password') {
+    const { password, isOnly } = request;
+    if (password === '') refuse('the password is empty');
+    const text = isOnly
+      ? 'Make it the only password of the user default'
+      : 'Add the password to the user default';
+    return yield* changeStored(run, nodes, text, [
+      'ACL',
+      'SETUSER',
+      'default',
+      ...(isOnly ? ['resetpass'] : []),
+      `>${password}`,
+    ]);
   }
-  const text = `Set ${request.pairs.map(([name]) => name).join(', ')} at all nodes`;
-  return changeStored(run, nodes, text, [...SET_STORED, ...request.pairs.flat()]);
+  if (request.action === 'reset') {
+    const { names } = request;
+    const text = `Give ${names.join(', ')} the default at all nodes`;
+    return yield* changeStored(run, nodes, text, ['CLUSTER', 'SETTINGS', 'RESET', ...names], names);
+  }
+  const names = request.pairs.map(([name]) => name);
+  const text = `Set ${names.join(', ')} at all nodes`;
+  return yield* changeStored(run, nodes, text, [...SET_STORED, ...request.pairs.flat()], names);
 }

@@ -118,6 +118,7 @@ const SETTINGS = [
   ...['maxmemory-policy', 'replica-read-only', 'replica-ignore-maxmemory', 'import-mode'],
   ...['slotmesh-durable-eviction', 'slotmesh-disposable', 'slotmesh-preset'],
   ...['appendonly', 'appendfsync', 'no-appendfsync-on-rewrite'],
+  ...['slotmesh-password-file', 'slotmesh-password-env'],
 ];
 
 /** `store` or `cache`. Null if the node has no preset, or does not say. */

@@ -56,7 +56,7 @@ export function definitionSteps(
     const command = [...(storing ? SET_STORED : ['CONFIG', 'SET']), ...pairs.flat()];
     steps.push({
       kind: 'work',
-      text: `Give the nodes ${count(pairs.length, 'setting')}${until}`,
+      text: `Give the nodes ${count(pairs.length, 'setting')}${until}: ${pairs.map((pair) => pair.join(' ')).join(', ') || 'none was changed'}`,
       *run() {
         if (pairs.length > 0) for (const { id } of targets) yield* cluster.command(id, [command]);
       },
@@ -66,7 +66,7 @@ export function definitionSteps(
     const wanted = Object.entries(users ?? lack('users'));
     steps.push({
       kind: 'work',
-      text: `Give the nodes ${count(wanted.length, 'user')}${until}. The user of this command keeps its passwords`,
+      text: `Give the nodes ${count(wanted.length, 'user')}${until}. ${changesOf(wanted, nodes[0])}. The user of this command keeps its passwords`,
       *run() {
         for (const node of targets) {
           const [self] = yield* cluster.command(node.id, [['ACL', 'WHOAMI']]);
@@ -76,6 +76,15 @@ export function definitionSteps(
     });
   }
   return steps;
+}
+
+/** A revoked user or password would come back, so the operator has to see the names. */
+function changesOf(users: readonly [string, string][], { report }: LiveNode): string {
+  const namesOf = (list: typeof users): string =>
+    list.map(([name]) => JSON.stringify(name)).join(', ') || 'none';
+  const missing = users.filter(([name]) => !report.users?.has(name));
+  const other = users.filter(([name, text]) => (report.users?.get(name) ?? text) !== text);
+  return `These return: ${namesOf(missing)}. These get their former rights and passwords: ${namesOf(other)}`;
 }
 
 /** The own user comes last, because it may lose the right to change users. */

@@ -59,6 +59,8 @@ export const ADVICE = {
   flagIgnored: 'Flags only set the first shape. Run that command, or change the flag.',
   settingsDiffer:
     "'config ADDRESS' shows the values. Choose one with 'config ADDRESS set NAME VALUE'.",
+  passwordMissing:
+    "Anyone can log in. ACL LIST shows the user; 'config ADDRESS only-password FILE' protects default.",
   settingsNotStored: "Run 'config ADDRESS store'.",
   noHistory:
     "To keep a day, run 'config ADDRESS set slotmesh-aof-history-seconds 86400 slotmesh-aof-history-disk-percent 25', or give those flags.",

@@ -55,6 +55,8 @@ export type FindingCode =
   | 'SETTINGS_DIFFER'
   /** A cluster with a preset could store its users and settings. Only in the notes of `slotmesh check`. */
   | 'SETTINGS_NOT_STORED'
+  /** A user has an empty password, or `default` has lost that of its password file. Only in the notes of `slotmesh check`. */
+  | 'PASSWORD_MISSING'
   /** A store keeps no history of its append-only file. Only in the notes of `slotmesh check`. */
   | 'NO_HISTORY'
   /** A node with `--join` has a password for other nodes that its own users refuse. */

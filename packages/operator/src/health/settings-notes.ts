@@ -16,6 +16,20 @@ function finding(
   return [{ code, severity: 'warning', nodes: nodes.map(({ id }) => id), message, advice }];
 }
 
+/** The SHA-256 of no bytes. A variable of the shell that is not set gives such a password. */
+const EMPTY_PASSWORD = '#e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
+
+/** Whether a client gets in without a password, although the operator has meant to require one. */
+function isOpenByMistake({ report: { users, settings } }: LiveNode): boolean {
+  const isGiven = settings?.get('slotmesh-password-file') || settings?.get('slotmesh-password-env');
+  return [...(users ?? [])].some(([name, text]) => {
+    const rules = text.split(' ');
+    const isOpen =
+      rules.includes(EMPTY_PASSWORD) || (name === 'default' && isGiven && rules.includes('nopass'));
+    return isOpen && rules.includes('on');
+  });
+}
+
 export function settingsNotes(live: readonly LiveNode[]): Finding[] {
   const isStored = live.some(storesSettings);
   const differing = groupBy(
@@ -28,7 +42,14 @@ export function settingsNotes(live: readonly LiveNode[]): Finding[] {
     (node) =>
       presetOf(node) === 'store' && node.report.info.get('aof_history_limit_seconds') === '0',
   );
+  const open = live.filter(isOpenByMistake);
   return [
+    ...finding(
+      'PASSWORD_MISSING',
+      open,
+      `A user of ${listOf(open)} has an empty password, or default has lost the one that it was started with.`,
+      ADVICE.passwordMissing,
+    ),
     ...[...differing].flatMap(([names, nodes]) => {
       const message = `${listOf(nodes)} ${nodes.length > 1 ? 'have' : 'has'} another ${names.replaceAll(',', ', ')} than the cluster stores.`;
       return finding('SETTINGS_DIFFER', nodes, message, ADVICE.settingsDiffer);

@@ -18,6 +18,7 @@ type Span = Claim & { readonly fromMs: number; toMs: number };
 
 /** A list of thousands would hide the times. */
 const EVENTS_MAX = 100;
+const SAME_EVENT_MS = 5000;
 
 /** The slots that each claim gives, and those that none has. Null if two shards claim a slot, as they do while it moves. */
 function share<T extends Claim>(claims: readonly T[]): { parts: T[]; missing: SlotSet } | null {
@@ -139,13 +140,28 @@ export class Reach {
       const times = timesOf(spans);
       if (times.length !== 1 || oldest < times[0][0] - 1000) yield* visit(files);
     }
-    const sorted = [...events.values()].sort((a, b) => a.atMs - b.atMs);
+    const sorted = joined([...events.values()]);
     return {
       times: timesOf(spans),
       events: sorted.slice(-EVENTS_MAX),
       omitted: Math.max(0, sorted.length - EVENTS_MAX),
     };
   }
+}
+
+/** One command for the whole cluster reaches each shard at another time. Only the first of them is before it everywhere. */
+function joined(events: HistoryEvent[]): HistoryEvent[] {
+  const list: HistoryEvent[] = [];
+  for (const event of events.sort((a, b) => a.atMs - b.atMs)) {
+    const i = list.findLastIndex(({ what }) => what === event.what);
+    const isSame =
+      i >= 0 &&
+      event.atMs - list[i].atMs <= SAME_EVENT_MS &&
+      !list[i].slots.intersects(event.slots);
+    if (isSame) list[i] = { ...list[i], slots: list[i].slots.union(event.slots) };
+    else list.push(event);
+  }
+  return list;
 }
 
 /** Both ends of each range belong to it. */

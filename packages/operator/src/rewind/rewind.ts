@@ -109,12 +109,24 @@ export class Rewind {
       return {
         lines,
         steps,
-        ...whole(new WholeRewind(job, parts, counts, untilMs, null), untilMs),
+        ...whole(
+          new WholeRewind(
+            job,
+            parts,
+            counts,
+            { untilMs, agoMs: 'agoMs' in until ? until.agoMs : 0 },
+            null,
+          ),
+          untilMs,
+        ),
       };
     }
     const start = function* (signal: StopSignal): Task<RewindResult> {
       yield* rewindKeys(job, signal, parts, difference, missingOnly);
-      return { text: `The keys have their data of ${timeText(untilMs)}`, untilMs };
+      return {
+        text: `The ${missingOnly ? 'missing' : 'matching'} keys have their data of ${timeText(untilMs)}`,
+        untilMs,
+      };
     };
     lines.push('Clients keep working meanwhile.');
     return {
@@ -147,6 +159,9 @@ export class Rewind {
     const { until } = this.#command;
     const wantedMs = typeof until === 'object' && 'atMs' in until ? until.atMs : begun.untilMs;
     const subject = `the interrupted rewind to ${timeText(begun.untilMs)}`;
+    if (typeof until === 'object' && 'agoMs' in until && until.agoMs !== begun.agoMs) {
+      refuse(`${subject} is under way: ${WAYS_ON}. To go to another time, give its date`);
+    }
     const only = (line: string, work: () => Task<void>, result: RewindResult): RewindPlan => ({
       lines: [line],
       steps: [],
@@ -185,7 +200,10 @@ export class Rewind {
     return {
       lines: [line],
       steps: [{ untilMs, keys }],
-      ...whole(new WholeRewind(job, parts, counts, untilMs, begun), untilMs),
+      ...whole(
+        new WholeRewind(job, parts, counts, { untilMs, agoMs: isSame ? begun.agoMs : 0 }, begun),
+        untilMs,
+      ),
     };
   }
 }
@@ -245,7 +263,7 @@ function* list(reach: Reach, begun: Unfinished | null): Task<RewindPlan> {
     ...times.map(([from, to]) => `It can reach ${timeText(from)} to ${timeText(to)}.`),
     ...(omitted > 0 ? [`${count(omitted, 'earlier event')} not shown.`] : []),
     ...events.map(({ atMs, what, slots }) => {
-      const where = slots.count === SLOT_COUNT ? '' : ` at the shard of slots ${briefly(slots)}`;
+      const where = slots.count === SLOT_COUNT ? '' : ` in slots ${briefly(slots)}`;
       return `${timeText(atMs)}  ${what}${where}`;
     }),
     ...(events.length > 0

@@ -136,7 +136,7 @@ export class WholeRewind {
     job: Job,
     parts: readonly PastPart[],
     counts: Uint32Array,
-    untilMs: number,
+    { untilMs, agoMs }: Pick<RewindSource, 'untilMs' | 'agoMs'>,
     begun: Unfinished | null,
   ) {
     this.#job = job;
@@ -144,7 +144,7 @@ export class WholeRewind {
     this.#counts = counts;
     this.#id = begun?.id ?? job.uniqueId();
     const revision = begun === null ? 0 : begun.revision + Number(begun.untilMs !== untilMs);
-    this.#source = { untilMs, undoMs: begun?.undoMs ?? 0, revision };
+    this.#source = { untilMs, undoMs: begun?.undoMs ?? 0, revision, agoMs };
   }
 
   /** Returns the time that undoes it. */

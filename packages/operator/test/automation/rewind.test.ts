@@ -62,9 +62,12 @@ describe('a whole rewind', () => {
     expect(digests(site)).toEqual(wrong);
   });
 
-  it('lists each flush, and takes its time for the data before it', () => {
-    const { site, right } = filled();
-    site.ask('FLUSHDB');
+  it('lists a flush of all shards once, and takes its time for the data before it', () => {
+    const { site, right } = filled(2);
+    for (const node of primaries(site)) {
+      site.call(node, 'FLUSHDB');
+      site.servers.advance(7);
+    }
     rewind(site, { until: 'list' });
     const [, date] = /^(\S+) {2}FLUSHDB 0$/m.exec(site.lines.join('\n')) ?? [];
     rewind(site, { until: { atMs: Date.parse(date) } });
@@ -205,9 +208,23 @@ describe.each([1, 2])('a rewind of %i shards whose tool is killed', (shards) => 
         .map(({ advice }) => advice)
         .join(),
     ).toContain('--continue');
-    rewind(site, { until: { agoMs: 1 } });
+    expect(() => rewind(site, { until: { agoMs: 1 } })).toThrow(
+      /To go to another time, give its date/,
+    );
+    rewind(site, { until: 'continue' });
     expect(digests(site)).toEqual(right);
   });
+});
+
+it('the same command continues a rewind by a time such as 10m, and does not go further back', () => {
+  const { site, right } = filled();
+  site.servers.advance(1000);
+  flush(site);
+  const command = { until: { agoMs: 500 } };
+  expect(() => rewind(site, command, (step) => step === 'SNAPSHOT')).toThrow(Killed);
+  site.servers.advance(60_000);
+  rewind(site, command);
+  expect(digests(site)).toEqual(right);
 });
 
 describe('a rewind of some keys', () => {
@@ -265,6 +282,15 @@ describe('the history', () => {
     site.servers.advance(2000);
     expect(fileNames(site).sort()[0]).toMatch(/aof\.2\.base/);
     expect(fileNames(site)).toHaveLength(6);
+  });
+
+  it('goes when it is turned off, also soon after a rewind', () => {
+    const { site, time } = filled();
+    flush(site);
+    rewind(site, { until: time });
+    site.operate({ name: 'config', action: 'set', pairs: [['slotmesh-aof-history-seconds', '0']] });
+    rewrite(site);
+    expect(fileNames(site)).toHaveLength(2);
   });
 
   it('goes before the disk is full', () => {

@@ -84,6 +84,7 @@ describe('a cluster that is founded with a preset and a secret', () => {
 
   it.each([
     ['maxmemory', '1gb', /belongs to each node/],
+    ['requirepass', '', /belongs to a user/],
     ['no-such-thing', '1', /is no directive/],
     [SLOWLOG, 'many', /couldn't be parsed/],
   ])('refuses to store %s %s', (name, value, message) => {
@@ -160,6 +161,26 @@ describe('a cluster that is founded with a preset and a secret', () => {
     replace(site, primary);
     until(site, () => callAs(site, primaries(site)[0], 'second', 'SET', 'a', '1') === 'OK');
     expect(accepts(site, 'default', 'first')).toEqual(thrice(false));
+  });
+
+  it('is told of an empty password', () => {
+    const site = protectedStore();
+    site.call(0, 'ACL', 'SETUSER', 'shop', 'on', '>');
+    expect(notes(site)).toEqual(['PASSWORD_MISSING']);
+  });
+
+  it('lets an operator in again by a new user in the flags of one node', () => {
+    const site = protectedStore();
+    site.call(0, 'ACL', 'SETUSER', 'default', 'off');
+    site.servers.nodes[1].disk.files.set(
+      '/users.acl',
+      new TextEncoder().encode('user default on nopass ~* &* +@all\nuser rescue on >pw +@all'),
+    );
+    restart(site, 1, { aclfile: 'users.acl' });
+    expect([accepts(site, 'rescue', 'pw'), accepts(site, 'default', '')]).toEqual([
+      thrice(true),
+      thrice(false),
+    ]);
   });
 
   it('takes no client for a node that only says so', () => {
@@ -239,6 +260,7 @@ describe('restore', () => {
       thrice('128'),
     ]);
     site.operate({ name: 'restore', folder, withUsers: true, withSettings: true });
+    expect(site.lines.join()).toContain('These return: "shop"');
     restart(site, 0);
     expect([accepts(site, 'shop', 'pw'), values(site, SLOWLOG)]).toEqual([
       thrice(true),

@@ -9,19 +9,21 @@ export interface RewindSource {
   readonly undoMs: number;
   /** Counts how often the operator has chosen another time. */
   readonly revision: number;
+  /** How far back the operator has asked to go. 0 for a date. */
+  readonly agoMs: number;
 }
 
 /** The `source` of the record. */
-export function formatRewindSource({ untilMs, undoMs, revision }: RewindSource): string {
-  return `rewind ${untilMs} ${undoMs} ${revision}`;
+export function formatRewindSource({ untilMs, undoMs, revision, agoMs }: RewindSource): string {
+  return `rewind ${untilMs} ${undoMs} ${revision} ${agoMs}`;
 }
 
 /** Null for the record of another import, or for none. */
 export function rewindOf(record: { readonly source: string } | null): RewindSource | null {
-  const match = /^rewind (\d+) (\d+) (\d+)$/.exec(record?.source ?? '');
+  const match = /^rewind (\d+) (\d+) (\d+) (\d+)$/.exec(record?.source ?? '');
   if (match === null) return null;
-  const [untilMs, undoMs, revision] = match.slice(1).map(Number);
-  return { untilMs, undoMs, revision };
+  const [untilMs, undoMs, revision, agoMs] = match.slice(1).map(Number);
+  return { untilMs, undoMs, revision, agoMs };
 }
 
 const NO_SLOTS = 'none';

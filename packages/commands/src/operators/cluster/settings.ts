@@ -1,7 +1,7 @@
 // CLUSTER SETTINGS, which only slotmesh has. `slotmesh config` sends it: docs/settings.md.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isWord, latin1Of } from '../../bytes/bytes.ts';
+import { isWord, printedOf } from '../../bytes/bytes.ts';
 import { CLUSTER_DISABLED, SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { awaitSettings } from '../../engine/definitions.ts';
@@ -17,18 +17,9 @@ export function clusterSettingsCommand(
 ): void {
   const definitions = context.server.ports.cluster?.definitions;
   const settings = definitions?.settings;
-  const isStore = isWord(args, 2, 'STORE');
-  if (settings === undefined) context.error(CLUSTER_DISABLED);
-  else if (isWord(args, 2, 'LIST') && args.count === 3) writeRows(settings.list(), reply);
-  else if (isWord(args, 2, 'FOUND') && args.count === 3) {
-    definitions?.founding?.();
-    awaitSettings(context);
-    reply.simple('OK');
-  } else if (args.count > WORDS_MAX || !(isStore || (isWord(args, 2, 'RESET') && args.count > 3)))
-    context.error(SYNTAX_ERROR);
-  else {
-    const names = Array.from({ length: args.count - 3 }, (_, i) => latin1Of(args, i + 3));
-    const refusal = isStore ? settings.begin(names) : settings.reset(names);
+  const count = Math.min(args.count - 3, WORDS_MAX);
+  const names = Array.from({ length: count }, (_, i) => printedOf(args, i + 3));
+  const answer = (refusal: string | null): void => {
     if (refusal !== null) {
       context.error(`ERR ${refusal}`);
       return;
@@ -36,7 +27,17 @@ export function clusterSettingsCommand(
     context.server.readSettings();
     awaitSettings(context);
     reply.simple('OK');
-  }
+  };
+  if (settings === undefined) context.error(CLUSTER_DISABLED);
+  else if (count === WORDS_MAX) context.error(SYNTAX_ERROR);
+  else if (isWord(args, 2, 'LIST') && count === 0) writeRows(settings.list(), reply);
+  else if (isWord(args, 2, 'CHECK')) answer(settings.problemOf(names));
+  else if (isWord(args, 2, 'STORE')) answer(settings.begin(names));
+  else if (isWord(args, 2, 'RESET') && count > 0) answer(settings.reset(names));
+  else if (isWord(args, 2, 'FOUND') && count === 0) {
+    definitions?.founding?.();
+    answer(null);
+  } else context.error(SYNTAX_ERROR);
 }
 
 function writeRows(rows: readonly SettingRow[], reply: ReplyWriter): void {

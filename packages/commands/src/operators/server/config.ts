@@ -123,12 +123,14 @@ export function configSetCommand(
       ? (stored ?? config).set(pairs, context.session.isLocal)
       : ({ kind: 'failed', name: binary[0], reason: 'the value is not UTF-8 text' } as const);
   switch (outcome.kind) {
-    case 'ok':
+    case 'ok': {
       context.server.readSettings();
       if (pairs.some(([name]) => /^requirepass$/i.test(name))) awaitDefinitions(context, 'users');
       if (stored !== null) awaitSettings(context);
-      reply.simple(stored?.problemOf(pairs.map(([name]) => name)) ? PARTLY : 'OK');
+      const others = pairs.map(([name]) => name).filter((name) => !/^requirepass$/i.test(name));
+      reply.simple(stored?.problemOf(others) ? PARTLY : 'OK');
       return;
+    }
     case 'unknown':
       context.error(`ERR Unknown option or number of arguments for CONFIG SET - '${outcome.name}'`);
       return;

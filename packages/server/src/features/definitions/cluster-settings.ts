@@ -72,7 +72,7 @@ export class ClusterSettings implements ClusterSettingsPort {
   }
 
   problemOf(names: readonly string[]): string | null {
-    return problemOf(names.filter((name) => findDirective(name)?.name !== PASSWORD));
+    return problemOf(names);
   }
 
   reset(names: readonly string[]): string | null {
@@ -98,7 +98,8 @@ export class ClusterSettings implements ClusterSettingsPort {
     return DIRECTIVES.flatMap((directive): SettingRow[] => {
       const { name } = directive;
       const origin = this.#originOf(directive);
-      if (origin === null) return [];
+      // The stored user `default` decides, whatever this directive says.
+      if (origin === null || (name === PASSWORD && this.isStored)) return [];
       const value = SECRET.test(name) ? '(hidden)' : config.text(name);
       const atMs = origin.startsWith('cluster') ? (this.#storedOf(name)?.atMs ?? 0) : 0;
       return [{ name, value, origin, atMs, isShared: isShared(directive) }];
@@ -153,5 +154,7 @@ function sharedAmong(names: readonly string[]): Directive[] {
 function problemOf(names: readonly string[]): string | null {
   const other = names.find((name) => sharedAmong([name]).length === 0);
   if (other === undefined) return null;
+  if (findDirective(other)?.name === PASSWORD)
+    return "the password belongs to a user: run 'slotmesh config ADDRESS add-password FILE'";
   return `'${other}' ${findDirective(other) ? 'belongs to each node: give it as a flag, or in the configuration file' : 'is no directive'}`;
 }

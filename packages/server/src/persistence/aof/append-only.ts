@@ -103,7 +103,7 @@ export class AppendOnly implements AppendOnlyPort {
       () => this.#readPolicy(),
     );
     onChange(['aof-disable-auto-gc', 'slotmesh-aof-history-seconds'], () => {
-      this.history.dueMs = 0;
+      this.history.limitChanged();
       this.#next();
     });
   }

@@ -56,6 +56,12 @@ export class History implements HistoryPort {
       this.#keptUntilMs = host.time.monotonicMs() + UNDO_MS;
   }
 
+  /** The operator's new limit also ends the wait for an undo. */
+  limitChanged(): void {
+    this.dueMs = 0;
+    this.#keptUntilMs = Number.NEGATIVE_INFINITY;
+  }
+
   close(): void {
     this.#downloads.close();
   }
