@@ -9,6 +9,7 @@ import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { eventually } from '../../../../scripts/testing/eventually.ts';
+import { buildReleasedServer, hasRelease } from '../../../../scripts/testing/released-server.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { endAll, Program } from '../support/program.ts';
 
@@ -37,6 +38,8 @@ class Site {
   flagsOf: (i: number) => string = () =>
     `--join ${this.addresses} --preset store --memory-limit 512mb`;
   hasSecret = true;
+  /** The program of an earlier release that the next nodes run. */
+  released: string | null = null;
   isWriting = true;
   #writer: Promise<void> = Promise.resolve();
 
@@ -83,7 +86,12 @@ class Site {
     mkdirSync(join(this.directory, `data-${i}`), { recursive: true });
     const own = `--dir data-${i} --bind 127.0.0.1 --port ${this.ports[i]}`;
     const secret = this.hasSecret ? ` --slotmesh-secret-file ${this.directory}/secret` : '';
-    this.nodes[i] = this.run(`node ${this.flagsOf(i)} ${own}${secret}`);
+    const line = `${this.flagsOf(i)} ${own}${secret}`;
+    const { directory, released: bin } = this;
+    this.nodes[i] =
+      bin === null
+        ? this.run(`node ${line}`)
+        : new Program({ directory, bin }, ...`${line} --pass-file password`.split(' '));
   }
 
   /** The primary, once it leads all three nodes. */
@@ -309,6 +317,33 @@ it(
     const words = ['cli', '-p', `${tlsPorts[0]}`, ...clientFlags, 'AUTH', 'NODE', 'BY', 'LINK'];
     const { stdout, stderr } = await new Program(site.directory, ...words).ended;
     expect(stdout + stderr).toContain('ERR syntax error');
+  },
+  TEST_MS,
+);
+
+it.skipIf(!hasRelease('eb3707d2'))(
+  'upgrades a cluster of 0.6.0 whose nodes have different users, and leaves each its own',
+  async () => {
+    await Site.open();
+    const folder = join(site.directory, 'release');
+    mkdirSync(folder);
+    site.released = await buildReleasedServer('eb3707d2', folder);
+    const common = site.flagsOf;
+    const users = ['shop on >a ~* +get', 'shop on >b ~* +@all', 'report on >c ~* +info'];
+    site.flagsOf = (i) => `${common(i)} --user ${users[i]}`;
+    for (const i of ALL) site.start(i);
+    await site.leader();
+    await site.startClients();
+    const lists = () => Promise.all(site.ports.map((port) => site.ask(port, 'ACL', 'LIST')));
+    const before = await lists();
+    site.released = null;
+    for (const i of ALL) await site.restart(i);
+    await site.crash();
+    expect(new Set(before).size).toBe(3);
+    expect(await lists()).toEqual(before);
+    const { code, stderr } = await site.run(`config ${site.addresses} store`).ended;
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/users differ: .*"shop"/)]);
+    expect(await site.tool('config ADDRESS')).not.toContain('slotmesh-aof-history-seconds');
   },
   TEST_MS,
 );

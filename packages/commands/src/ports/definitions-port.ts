@@ -30,6 +30,8 @@ export interface DefinitionsPort {
   readonly isStorable?: boolean;
   /** This node takes part in the founding of a cluster. @internal */
   founding?(): void;
+  /** This node joins a cluster, which says whether it stores its users and settings. @internal */
+  endStoring?(): void;
   /** The files of this node's configuration now have its present users, or its present settings. @internal */
   written?(kinds: readonly ('users' | 'settings')[]): void;
   /** For CLUSTER INFO. */

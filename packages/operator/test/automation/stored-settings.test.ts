@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { setupNotes } from '../../src/health/setup-notes.ts';
 import { Folder } from '../admin/folder.ts';
 import { Site } from '../admin/site.ts';
-import { awaitReady, joined, primaries, range, until } from './joined.ts';
+import { awaitReady, joined, primaries, range, until, wipe } from './joined.ts';
 import { launch, protectedStore, replace, restart } from './protected.ts';
 import { serverOf } from './store.ts';
 
@@ -234,6 +234,16 @@ describe('an existing cluster', () => {
     expect(accepts(site, 'shop', 'pw')).toEqual(thrice(true));
     expect(values(site, SLOWLOG)).toEqual(thrice('7'));
     expect(site.operate({ name: 'config', action: 'store' })).toBeNull();
+  });
+
+  it('does not begin to store them because a blank node has the files of a cluster that does', () => {
+    const [other, site] = [protectedStore(), upgraded()];
+    wipe(site, 2);
+    for (const [path, bytes] of other.servers.nodes[0].disk.files) {
+      if (/conf\.(flags|settings)$/.test(path)) site.servers.nodes[2].disk.files.set(path, bytes);
+    }
+    restart(site, 2);
+    expect(site.call(0, 'CLUSTER', 'INFO')).not.toContain('cluster_users_digest');
   });
 
   it('does not begin to store them because a machine is replaced, or while a node is down', () => {

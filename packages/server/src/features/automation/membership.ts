@@ -82,7 +82,9 @@ export class Membership {
     }
     const verb = record.version > 0 ? 'Joining' : 'Taking part in the founding of';
     this.#parts.log.notice(`${verb} the cluster ${record.id}`);
-    if (record.version === 0) this.#parts.cluster.definitions?.founding?.();
+    const { definitions } = this.#parts.cluster;
+    if (record.version === 0) definitions?.founding?.();
+    else definitions?.endStoring?.();
     this.set('new', record);
     return { ok: true, text: 'OK' };
   }

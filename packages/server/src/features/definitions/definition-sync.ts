@@ -219,11 +219,14 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     carryOut: (command: OperatorCommand) => OperatorOutcome,
   ): OperatorOutcome {
     const outcome = carryOut(command);
-    if (command.kind !== 'reset' || !outcome.ok) return outcome;
+    if (command.kind === 'reset' && outcome.ok) this.endStoring();
+    return outcome;
+  }
+
+  endStoring(): void {
     this.#stored.setMark(null);
     for (const kind of this.#synced.keys()) if (!this.#isOn(kind)) this.#turnOff(kind);
     this.#stores.settings.applied.clear();
-    return outcome;
   }
 
   written(kinds: readonly ('users' | 'settings')[]): void {
