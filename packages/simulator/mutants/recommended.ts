@@ -110,7 +110,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     ],
     options: { incidents: ['settings'] },
     foundBy: ['S11'],
-    seedsMean: 2,
+    seedsMean: 3,
   },
   {
     name: 'node-needs-its-password',

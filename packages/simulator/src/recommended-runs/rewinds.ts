@@ -148,9 +148,12 @@ function* goTo(scene: Scene, dice: Dice, atMs: number, before: Images): Story<nu
     const records = scene.pods.active.map(({ server }) => server.processor.dataset.importState);
     const [primary] = scene.shard;
     if (primary.server.processor.dataset.importState.isActive) {
-      primary.send([['GET', `{${tagOf(scene.slots[0])}}`]], (reply) =>
-        demand('S12', !(reply instanceof ReplyError) && 'a client is served during a rewind'),
-      );
+      let isServed = false;
+      primary.send([['GET', `{${tagOf(scene.slots[0])}}`]], (reply) => {
+        isServed = !(reply instanceof ReplyError);
+      });
+      yield 500;
+      demand('S12', isServed && 'a client is served during a rewind');
     }
     if (records.every(({ isActive }) => isActive) && dice.chance(0.5)) {
       const undo = new RewindTool(world, anyAddress(scene, dice), { until: 'abort' });
