@@ -96,7 +96,10 @@ async function withTool<Result>(
   use: (tool: Tool) => Promise<Result>,
 ): Promise<Result> {
   const { coordinator } = options;
-  const runner = new TaskRunner(() => loginCommands(coordinator.credentials ?? {}), options.tls);
+  const runner = new TaskRunner(
+    () => loginCommands(coordinator.credentials ?? {}),
+    options.tls ?? options.laterTls?.(),
+  );
   const admin = new ClusterAdmin({
     ...coordinator,
     onProgress: reporter(output),

@@ -233,6 +233,8 @@ export interface ToolOptions {
   readonly isConfirmed: boolean;
   readonly isJson: boolean;
   readonly tls?: TlsClient;
+  /** The secret file says `none`, and may get a first secret while the tool runs. @throws UsageError */
+  readonly laterTls?: () => TlsClient | undefined;
   readonly coordinator: CoordinatorOptions;
 }
 
@@ -259,12 +261,14 @@ export async function parseToolOptions(
   const { addresses, login, tls } = readDestination(values, addressWords, environment);
   if (login.database) throw new UsageError(`${name} concerns whole nodes: leave out the database`);
   const seconds = numberOf(values, 'time-limit');
+  const client = createTlsClient(tls, addresses);
   return {
     command: await form.read({ values, operands, addresses, environment }),
     isDryRun: values['dry-run'] ?? false,
     isConfirmed: (values.yes || form.isUnasked) ?? false,
     isJson: values.json ?? false,
-    ...given('tls', createTlsClient(tls, addresses)),
+    ...given('tls', client),
+    ...(tls && !client && { laterTls: () => createTlsClient(tls, addresses) }),
     coordinator: {
       seeds: form.addresses === 2 ? addresses.slice(0, -1) : addresses,
       replaceKeys: values['replace-keys'] ?? false,

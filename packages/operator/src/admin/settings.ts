@@ -175,6 +175,13 @@ function requireAlike(nodes: readonly SurveyedNode[]): void {
   const hiding = live.filter(({ report }) => report.users == null);
   if (hiding.length > 0)
     refuse(`${listOf(hiding)} refuses ACL LIST, so the users cannot be compared`);
+  const codeOf = ({ report }: LiveNode): string =>
+    JSON.stringify([...(report.libraries ?? [])].sort());
+  if (new Set(ownersOf(live).map(codeOf)).size > 1) {
+    refuse(
+      "the primaries' function libraries differ. Make them equal first; 'check' says where they differ",
+    );
+  }
   const odd = oddUsers(live).map((name) => JSON.stringify(name));
   if (odd.length > 0)
     refuse(

@@ -60,7 +60,9 @@ export function* backup(run: Run, folder: BackupFolder): ClusterTask<Operation> 
   }
   const job = new Backup(run, folder, manifest?.shards ?? []);
   if (ownersOf(yield* surveyWhole(run.cluster)).some(isImporting)) {
-    refuse('the cluster has only a part of its data until the cut-over of its import');
+    refuse(
+      'the cluster has only a part of its data until the cut-over of its import, or the end of its rewind',
+    );
   }
   const stages = yield* job.missingSteps();
   return { stages, replan: () => job.missingSteps(), whenDone: 'the backup is complete' };
@@ -73,6 +75,8 @@ class Backup {
   readonly #shards: Map<string, ShardBackup>;
   /** How often a snapshot of each primary was requested in this run, and why the last one has failed. */
   readonly #attempts = new Map<string, { count: number; failure: string | null }>();
+  /** The record of each primary's last import or rewind, before its snapshot. A snapshot during one has only a part of the data. */
+  readonly #importRecords = new Map<string, string>();
   #isComplete = false;
 
   constructor(run: Run, folder: BackupFolder, shards: readonly ShardBackup[]) {
@@ -113,7 +117,9 @@ class Backup {
 
   #hasSnapshotOf(primary: LiveNode): boolean {
     const shard = this.#shards.get(primary.id);
-    if (shard === undefined) return false;
+    const record = importRecordOf(primary);
+    if (shard === undefined || (this.#importRecords.get(primary.id) ?? record) !== record)
+      return false;
     const now = describe(primary);
     const isFresh = this.#attempts.has(primary.id) || now.takenAtMs - shard.takenAtMs < KEPT_MS_MAX;
     return isFresh && shard.configEpoch === now.configEpoch && shard.slots.equals(now.slots);
@@ -151,6 +157,8 @@ class Backup {
   #transfer(primary: LiveNode, inFlight: Set<RdbCensus>): Download & { close(): string | null } {
     const { cluster, meter, isStopped, note } = this.#run;
     const shard = describe(primary);
+    this.#shards.delete(primary.id);
+    this.#importRecords.set(primary.id, importRecordOf(primary));
     const file = this.#folder.create(shard.file);
     const census = new RdbCensus(shard.slots);
     inFlight.add(census);
@@ -233,11 +241,18 @@ class Backup {
   }
 }
 
+function importRecordOf({ report }: LiveNode): string {
+  return report.info.get('import_record') ?? '';
+}
+
 /** The snapshot of such a primary would lack writes that other nodes have. */
 function awaitData(primaries: readonly LiveNode[]): Step[] {
-  const node = primaries.find((one) => isLoading(one) || recordOf(one)?.role === 'outsider');
+  const node = primaries.find(
+    (one) => isLoading(one) || isImporting(one) || recordOf(one)?.role === 'outsider',
+  );
   if (node === undefined) return [];
-  const state = isLoading(node) ? 'is loading' : 'may lack acknowledged writes';
+  const state =
+    isLoading(node) || isImporting(node) ? 'is loading' : 'may lack acknowledged writes';
   const detail = `${node.name} ${state}. 'check' says more`;
   return [{ kind: 'wait', text: 'Wait until the primaries have their data', detail }];
 }

@@ -1,7 +1,8 @@
 import { MemoryFiles } from '@slotmesh/memory-host';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { timeText } from '../../src/rewind/time-text.ts';
-import { Killed, type Site } from '../admin/site.ts';
+import { Folder } from '../admin/folder.ts';
+import { Killed, LIBRARY, type Site } from '../admin/site.ts';
 import { primaries, range, running, shape, until } from './joined.ts';
 import { launch, protectedStore, replace, restart } from './protected.ts';
 import { rewind } from './rewind-tool.ts';
@@ -60,6 +61,44 @@ describe('a whole rewind', () => {
     restart(site, 1);
     rewind(site, { until: { atMs: undoMs } });
     expect(digests(site)).toEqual(wrong);
+  });
+
+  it('leaves functions as they are, and loads a history that has them, with large values and other databases', () => {
+    const { site } = filled();
+    const load = (result: number) =>
+      site.call(
+        site.seed,
+        'FUNCTION',
+        'LOAD',
+        'REPLACE',
+        LIBRARY.replace('1 end', `${result} end`),
+      );
+    site.seed = primaries(site)[0];
+    site.call(site.seed, 'FUNCTION', 'LOAD', LIBRARY);
+    site.ask('SCRIPT', 'LOAD', 'return 1');
+    site.ask('SETRANGE', 'large', '700000', 'x');
+    rewrite(site);
+    expect(load(2)).toBe('lib');
+    site.ask('MOVE', 'hash', '3');
+    site.call(site.seed, 'SWAPDB', '3', '5');
+    const [time, right] = [mark(site), digests(site)];
+    flush(site);
+    load(3);
+    rewind(site, { until: time });
+    expect(digests(site)).toEqual(right);
+    expect(site.call(site.seed, 'FCALL', 'one', '0')).toBe(3);
+  });
+
+  it('has a backup take its snapshot again', () => {
+    const [{ site, time }, folder] = [filled(1, { 'slotmesh-secret-file': '' }), new Folder()];
+    flush(site);
+    site.ask('SET', 'later', '1');
+    let downloads = 0;
+    site.onRequest = ({ kind }) => {
+      if (kind === 'download' && ++downloads === 1) rewind(site, { until: time });
+    };
+    site.operate({ name: 'backup', folder });
+    expect(downloads).toBe(2);
   });
 
   it('lists a flush of all shards once, and takes its time for the data before it', () => {
