@@ -42,7 +42,11 @@ function library(format, dir, testing) {
   const inject = Object.fromEntries(globalNames.map((name) => [name, [resolve(GLOBALS), name]]));
   return {
     ...common,
-    input: { index: 'dist/index.js', [testing]: 'dist/testing/index.js' },
+    input: {
+      index: 'dist/index.js',
+      [testing]: 'dist/testing/index.js',
+      ...(format === 'esm' && { replay: 'dist/rewind/replay.js' }),
+    },
     plugins: [...common.plugins, asciiOnly(), inlineImports(), oneEntryOnly(CLUSTER_MODE)],
     // It starts its workers by a path in its own package.
     external: ['@slotmesh/proxy'],
@@ -59,6 +63,9 @@ export default defineConfig([
       slotmesh: 'dist/process/main.js',
       'proxy-process': 'dist/launcher/proxy-process.js',
     },
+    // `slotmesh rewind` takes its server from the library.
+    external: ['./replay.js'],
+    makeAbsoluteExternalsRelative: false,
     output: { dir: 'dist/program', cleanDir: true, chunkFileNames: '[name].js', minify },
   },
   library('esm', 'dist/program', 'testing'),

@@ -12,10 +12,10 @@ import {
   type ToolOutput,
 } from '@slotmesh/cluster/internal';
 import { OptionError } from '@slotmesh/connect';
-import { replayData } from '@slotmesh/memory-host/internal';
 import { Rewind, Stopped, StopSignal, type Task } from '@slotmesh/operator/internal';
 import { UsageError } from '../errors.ts';
 import { parseOptions, type RewindOptions, USAGE } from './options.ts';
+import { replayData } from './replay.ts';
 import { ScratchFiles } from './scratch-files.ts';
 
 const DONE = 0;
