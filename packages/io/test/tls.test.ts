@@ -93,9 +93,7 @@ describe('with certificates', () => {
     const client = clientWith(ours.issue({ name: 'alice', uris }));
     const bytes = Buffer.alloc(12_000_000, 'not a power of two');
     expect(await exchange(server, client, bytes)).toBe('echoed');
-    expect(server.peers).toEqual([
-      { commonName: 'alice', uris, fingerprint: expect.stringMatching(/^[0-9A-F:]{95}$/) },
-    ]);
+    expect(server.peers).toEqual([{ commonName: 'alice', uris }]);
   });
 
   test('names the client without the call of Node.js that leaks its chain', async () => {
@@ -105,7 +103,7 @@ describe('with certificates', () => {
     const { cert, key } = ours.issue({ name: 'alice' });
     const client = clientWith({ cert: `${cert}${ours.client.ca}`, key });
     expect(await exchange(server, client)).toBe('echoed');
-    expect(server.peers).toMatchObject([{ commonName: 'alice', uris: [] }]);
+    expect(server.peers).toEqual([{ commonName: 'alice', uris: [] }]);
     expect(leaking).not.toHaveBeenCalled();
   });
 

@@ -159,6 +159,7 @@ function namesOf(certificate: X509Certificate): TlsPeer {
     .filter((name) => name.startsWith('URI:'))
     .map((name) => name.slice('URI:'.length))
     .map((uri) => (uri.startsWith('"') ? (JSON.parse(uri) as string) : uri));
-  const peer = { uris, fingerprint: certificate.fingerprint256 };
-  return typeof commonName === 'string' ? { commonName, ...peer } : peer;
+  const peer = typeof commonName === 'string' ? { commonName, uris } : { uris };
+  // Programs compare the whole object, so the internal field is not enumerable.
+  return Object.defineProperty(peer, 'fingerprint', { value: certificate.fingerprint256 });
 }

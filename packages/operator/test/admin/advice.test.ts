@@ -8,9 +8,11 @@ import { lostWritesNotes } from '../../src/health/lost-writes.ts';
 import { setupNotes } from '../../src/health/setup-notes.ts';
 import { checkHealth, type FindingCode } from '../../src/index.ts';
 import { joined } from '../automation/joined.ts';
+import { protectedStore, restart } from '../automation/protected.ts';
+import { rewind } from '../automation/rewind-tool.ts';
 import { Folder } from './folder.ts';
 import { addReplica, created, recover, remove } from './operations.ts';
-import { LIBRARY, QUICK, Site } from './site.ts';
+import { Killed, LIBRARY, QUICK, Site } from './site.ts';
 
 interface Case {
   readonly code: FindingCode;
@@ -23,7 +25,15 @@ interface Case {
 const ALWAYS = { appendonly: 'yes', appendfsync: 'always' };
 const DISK_FULL = { code: 'ENOSPC', step: 'write', message: 'No space left on device' };
 
-const NOTES: readonly FindingCode[] = ['LOST_WRITES', 'FLAG_IGNORED', 'CLOCKS_DIFFER'];
+const NOTES: readonly FindingCode[] = [
+  'LOST_WRITES',
+  'FLAG_IGNORED',
+  'CLOCKS_DIFFER',
+  'SETTINGS_DIFFER',
+  'PASSWORD_MISSING',
+  'SETTINGS_NOT_STORED',
+  'NO_HISTORY',
+];
 
 function notesOf(site: Site) {
   const nodes = site.run(site.admin().nodes());
@@ -529,6 +539,79 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.operate({ name: 'durable', mode: 'on' });
       site.servers.advance(1000);
       expect(notesOf(site)).toEqual([]);
+    },
+  },
+  settingsDiffer: {
+    code: 'SETTINGS_DIFFER',
+    *scene() {
+      const site = protectedStore();
+      site.call(1, 'CONFIG', 'SET', 'timeout', '900');
+      yield site;
+      site.operate({ name: 'config', action: 'set', pairs: [['timeout', '600']] });
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
+  passwordMissing: {
+    code: 'PASSWORD_MISSING',
+    *scene() {
+      const site = protectedStore();
+      site.call(0, 'ACL', 'SETUSER', 'shop', 'on', '>');
+      yield site;
+      site.call(0, 'ACL', 'SETUSER', 'shop', 'resetpass', '>pw');
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
+  settingsNotStored: {
+    code: 'SETTINGS_NOT_STORED',
+    *scene() {
+      const files = { appendonly: 'yes', 'slotmesh-aof-history-seconds': '60' };
+      const site = protectedStore(1, {
+        'slotmesh-preset': 'none',
+        'slotmesh-durable': 'yes',
+        ...files,
+      });
+      for (const node of [0, 1, 2]) restart(site, node, { 'slotmesh-preset': 'store' });
+      yield site;
+      site.operate({ name: 'config', action: 'store' });
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
+  noHistory: {
+    code: 'NO_HISTORY',
+    *scene() {
+      const site = protectedStore(1, { 'slotmesh-aof-history-seconds': '0' });
+      yield site;
+      site.operate({
+        name: 'config',
+        action: 'set',
+        pairs: [['slotmesh-aof-history-seconds', '86400']],
+      });
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
+  nodeLoginInvalid: {
+    code: 'NODE_LOGIN_INVALID',
+    *scene() {
+      const site = joined(1, 2);
+      for (const node of [0, 1, 2])
+        site.call(node, 'ACL', 'SETUSER', 'node', 'on', '>new', '~*', '+@all');
+      site.call(2, 'CONFIG', 'SET', 'masteruser', 'node', 'masterauth', 'old');
+      yield site;
+      site.call(2, 'CONFIG', 'SET', 'masterauth', 'new');
+    },
+  },
+  rewindUnfinished: {
+    code: 'IMPORT_UNFINISHED',
+    *scene() {
+      const site = protectedStore();
+      site.fill(3);
+      site.servers.advance(1000);
+      site.ask('FLUSHALL');
+      expect(() => rewind(site, { until: { agoMs: 500 } }, (step) => step === 'SNAPSHOT')).toThrow(
+        Killed,
+      );
+      yield site;
+      rewind(site, { until: 'continue' });
     },
   },
   clocksDiffer: {
