@@ -297,7 +297,7 @@ it(
     const list = tlsPorts.map((port) => `127.0.0.1:${port}`).join();
     site.hasSecret = false;
     site.flagsOf = (i) =>
-      `--join ${list} --preset store --memory-limit 512mb --tls-port ${tlsPorts[i]} --tls-cluster yes --tls-replication yes ${serverFlags.join(' ')}`;
+      `--join ${list} --preset store --memory-limit 512mb --tls-port ${tlsPorts[i]} --io-threads 2 --tls-cluster yes --tls-replication yes ${serverFlags.join(' ')}`;
     for (const i of ALL) site.start(i);
     await site.ask(
       site.ports[await site.leader()],

@@ -63,7 +63,9 @@ class IoThread implements ChannelReceiver<ToThread> {
     });
     this.#relays.set(id, relay);
     const { remoteAddress, remotePort, localAddress, localPort, tls } = connection;
-    const facts = { remoteAddress, remotePort, localAddress, localPort, tls };
+    // A message leaves out the fingerprint, which is not enumerable.
+    const peer = tls?.fingerprint === undefined ? tls : { ...tls, fingerprint: tls.fingerprint };
+    const facts = { remoteAddress, remotePort, localAddress, localPort, tls: peer };
     this.#channel.sendMessage({ kind: 'accepted', id, facts });
     return relay;
   }
