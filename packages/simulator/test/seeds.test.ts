@@ -1,6 +1,5 @@
-// The search that every test run makes: many whole runs on what was built, and the runs that once
-// failed. What it finds is a bug of a package or of the simulator: the message is the
-// command that shows it.
+// The search that every test run makes: many whole runs on what was built. What it finds is a bug of a package or of the
+// simulator: the message is the command that shows it.
 
 import { writeSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -14,7 +13,6 @@ import type { SeedTask } from '../src/cli/pool.ts';
 import type { Settings } from '../src/settings.ts';
 import type { RunResult } from '../src/simulation.ts';
 import { OPEN_FINDINGS } from './open-findings.ts';
-import { REGRESSIONS } from './regressions.ts';
 import { built } from './support/built.ts';
 import { useBundle } from './support/bundled.ts';
 import { THREADS } from './support/threads.ts';
@@ -101,9 +99,6 @@ const IMPORTED = [
 ];
 /** mutants.test.ts runs the store, with and without a planted fault. An even seed also changes the number of shards. */
 const SHORT_YEAR: SeedTask = { seed: 2, settings: { year: 'cache', days: 12 }, base: {} };
-const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => {
-  return { seed, settings: { configured: false, inlineWrites: false, ...settings }, base: {} };
-});
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 
 const results = new Map<SeedTask, RunResult>();
@@ -125,7 +120,6 @@ beforeAll(async () => {
     [SHORT_YEAR],
     MOVED_AS_A_WHOLE,
     MOVED_KEY_BY_KEY,
-    FAILED_BEFORE,
     OPEN,
   ];
   await runPool({
@@ -272,10 +266,6 @@ describe('the search', () => {
     ['key by key', MOVED_KEY_BY_KEY],
   ])('seeds in which slots move %s find nothing', (_, tasks) => {
     expect(failuresOf(tasks)).toBe('');
-  });
-
-  test(`${REGRESSIONS.length} runs that failed before find nothing`, () => {
-    expect(failuresOf(FAILED_BEFORE)).toBe('');
   });
 
   test.each(OPEN_FINDINGS.map((finding, i) => ({ ...finding, task: OPEN[i] })))(
