@@ -74,6 +74,14 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
     persistence.loadAtStart(isReplica, begin);
     return;
   }
+  if (
+    hasFile(parts, server.path('appenddirname'), manifest) &&
+    hasFile(parts, config.text('dir'), config.text('dbfilename'))
+  ) {
+    parts.log.notice(
+      `${server.path('dbfilename')} is not loaded, because there is an append-only file. If it is a backup that you want to restore, stop the server and move ${server.path('appenddirname')} away.`,
+    );
+  }
   clients.defer(true);
   const timer = host.time.after(DEFERRED_MS, () => clients.defer(false));
   appendOnly.start(

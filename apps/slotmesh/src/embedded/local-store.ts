@@ -4,7 +4,7 @@ import { MemoryFiles, newDisk } from '@slotmesh/memory-host';
 import { GuestNode } from '@slotmesh/node';
 import type { Config } from '@slotmesh/server';
 import type { DatabaseConnection } from './api.ts';
-import { checkBackup } from './backup-folder.ts';
+import { checkBackup, markAsDatabase } from './backup-folder.ts';
 import { Caller } from './caller.ts';
 import { closedError } from './errors.ts';
 import type { CheckedOptions, Directives, Wishes } from './options.ts';
@@ -73,6 +73,7 @@ export class LocalStore implements Store {
     await node.start(port).catch((error: Error) => {
       throw withAdviceForPrograms(error);
     });
+    if (folder !== null && node.server.appendOnly.isOn) markAsDatabase(folder, writeLog);
     return new LocalStore(node, parts);
   }
 
