@@ -119,7 +119,10 @@ function withDependencies(names: readonly string[]): Map<string, Manifest> {
   for (const name of pending) {
     const found = all.find(([, manifest]) => manifest.name === name);
     if (found === undefined) {
-      throw new Failure(`this clone has no package ${name}; its README lists the packages`, 2);
+      throw new Failure(
+        `this clone has no package ${name}; docs/packages/README.md lists the packages`,
+        2,
+      );
     }
     needed.set(...found);
     for (const one of Object.keys(found[1].dependencies ?? {}).filter(isOurs)) pending.add(one);

@@ -1,4 +1,4 @@
-// The manual's recipes for Bun and Nitro, as they are printed.
+// The manual's recipes for Bun and Nitro, and the README's programs, as they are printed.
 
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -40,4 +40,15 @@ it("Nitro's module has no top-level await, and opens the folder once", async () 
   const route = `const { useDb } = require('./db.mjs');
     useDb().then(async (db) => console.log(db === (await useDb()), await db.call('INCR', 'visits')));`;
   expect(await run(folder, process.execPath, '-e', route)).toBe('true 1\n');
+});
+
+it.each(['startCluster', 'open'])("the README's %s prints what its comment says", async (name) => {
+  const folder = testFolder();
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(PACKAGE, join(folder, 'node_modules/slotmesh'));
+  symlinkSync(join(PACKAGE, '../../node_modules/ioredis'), join(folder, 'node_modules/ioredis'));
+  const code = recipe('../README.md', `import { ${name} }`);
+  writeFileSync(join(folder, 'example.mjs'), code);
+  const [, expected] = code.match(/console\.log.*\/\/ (.*)/);
+  expect(await run(folder, process.execPath, 'example.mjs')).toBe(`${expected}\n`);
 });
