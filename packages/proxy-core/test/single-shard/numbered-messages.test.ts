@@ -409,6 +409,29 @@ describe('the stream', () => {
     expect(heard(subscriber)).toEqual(['first', 'second', 'third']);
   });
 
+  it('lets a node go back from a term of its own that nobody has confirmed, and lead later', () => {
+    const scene = new DurableScene();
+    const subscriber = scene.subscriber('SUBSCRIBE b');
+    const { cluster } = scene;
+    cluster.call(0, 'PUBLISH', 'b', 'first');
+    cluster.advance(100);
+    const resume = scene.pauseProxy();
+    cluster.call(2, 'CLUSTER', 'FAILOVER');
+    scene.until(() => scene.status(2, 'role') === 'leader');
+    cluster.call(scene.leader(), 'PUBLISH', 'other', 'begins a term');
+    cluster.advance(1000);
+    for (const node of [0, 2]) cluster.setCut(1, node, true);
+    cluster.call(1, 'CLUSTER', 'FAILOVER', 'TAKEOVER');
+    scene.direct(1).send('PUBLISH', 'b', 'lost');
+    cluster.call(scene.leader(2), 'PUBLISH', 'b', 'second');
+    cluster.mendCuts();
+    scene.until(() => scene.status(1, 'role') === 'member');
+    scene.until(() => cluster.call(1, 'CLUSTER', 'FAILOVER') === 'OK');
+    scene.until(() => scene.status(1, 'role') === 'leader');
+    resume();
+    expect([subscriber.isClosed, heard(subscriber)]).toEqual([false, ['first', 'second']]);
+  });
+
   it('lets a replica skip messages that have left the backlog, and lead afterwards', () => {
     const scene = new DurableScene({ directives: { ...STORE, 'repl-backlog-size': '16kb' } });
     const subscriber = scene.subscriber('SUBSCRIBE b');

@@ -358,9 +358,12 @@ export class NumberedMessages {
     else this.#known = { ...(continues ? known : newKnown(last, offset)), terms };
   }
 
-  /** This replica has gone back to an offset of the stream. */
+  /** This replica has gone back to an offset of the stream. The terms that began after that offset go with their messages. */
   streamRewound(offset: number): void {
-    if (this.#known?.run.rewind(offset) === false) this.clear();
+    const known = this.#known;
+    if (known === null) return;
+    known.terms = known.terms.filter((term) => startOffsetOf(term) < offset);
+    if (known.terms.length === 0 || !known.run.rewind(offset)) this.clear();
   }
 
   /** This node may lack messages of its shard. */
@@ -369,6 +372,11 @@ export class NumberedMessages {
     this.#hasTerm = false;
     this.moves.clear();
   }
+}
+
+/** The name of a term begins with the id of a history, and the offset of its first note. */
+function startOffsetOf({ name }: Term): number {
+  return Number(name.split('-')[1]);
 }
 
 function newKnown(last: number, offset: number): Known {
