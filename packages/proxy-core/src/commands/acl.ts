@@ -9,7 +9,7 @@ import { latin1Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
 import { NO_MEMBERS, onEveryNode } from './ask-all.ts';
 import type { CommandRule, CommandRules, NodesCall, ProxyFacts } from './rule.ts';
-import { storesUsers } from './stored-definitions.ts';
+import { excusesOfUsers } from './stored-definitions.ts';
 
 const SHOWN_BY_DEFAULT = 10;
 const AGE = 'age-seconds';
@@ -18,7 +18,7 @@ const ofAnyNode: CommandRule = { kind: 'slot', slotOf: () => null };
 const change: CommandRule = {
   kind: 'nodes',
   *run(call) {
-    const reply = yield* onEveryNode(call, storesUsers);
+    const reply = yield* onEveryNode(call, excusesOfUsers);
     yield* call.client.proxy.accounts.refreshAll();
     return reply;
   },
@@ -32,7 +32,7 @@ export const ACL_RULES: CommandRules = {
       ofAnyNode,
     ]),
   ),
-  'acl|save': { kind: 'nodes', run: (call) => onEveryNode(call, storesUsers) },
+  'acl|save': { kind: 'nodes', run: (call) => onEveryNode(call, excusesOfUsers) },
   'acl|log': { kind: 'nodes', run: log, inWorker: logOfWorker },
   'acl|whoami': { kind: 'local', run: ({ userName }, _args, reply) => reply.text(userName) },
 };

@@ -5,7 +5,7 @@ import { wordAt } from '../protocol/arguments.ts';
 import { type Combine, errorOf, errorReply, sameReply } from '../protocol/merge-replies.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
-import type { NodesCall, NodesRule } from './rule.ts';
+import type { NodeAnswer, NodesCall, NodesRule } from './rule.ts';
 
 export const NO_MEMBERS =
   'ERR the proxy cannot list the nodes: one must answer CLUSTER SHARDS for its --node-user';
@@ -29,19 +29,21 @@ export const ON_EVERY_NODE: NodesRule = {
 
 /**
  * For users, passwords and certificates. A node that misses such a change stays open to an old login, so the error names each one. The
- * reply is otherwise OK, or the largest count. `spreads` says whether the cluster brings the change to nodes that have missed it.
+ * reply is otherwise OK, or the largest count. `excuses` is asked if some nodes have succeeded. It returns
+ * the test for answers that do not count, because the cluster brings the change to those nodes.
  */
 export function* onEveryNode(
   call: NodesCall,
-  spreads?: (call: NodesCall) => Task<boolean>,
+  excuses?: (call: NodesCall) => Task<(answer: NodeAnswer) => boolean>,
 ): Task<Uint8Array> {
   const all = yield* call.askEveryNode();
   if (all === null) return errorReply(NO_MEMBERS);
-  const done = all.filter(
-    ({ reply, problem }) => problem === undefined && !(reply instanceof ReplyError),
+  const failed = all.filter(
+    ({ reply, problem }) => problem !== undefined || reply instanceof ReplyError,
   );
-  const isPartial = done.length > 0 && done.length < all.length;
-  const answers = isPartial && spreads !== undefined && (yield* spreads(call)) ? done : all;
+  const isPartial = failed.length > 0 && failed.length < all.length;
+  const excused = isPartial && excuses !== undefined ? failed.filter(yield* excuses(call)) : [];
+  const answers = all.filter((answer) => !excused.includes(answer));
   const failures = answers.flatMap(({ node, reply, problem }) => {
     const cause = reply instanceof ReplyError ? reply.message : problem;
     return cause === undefined ? [] : [{ node, cause, hasAnswered: problem === undefined }];

@@ -1,9 +1,9 @@
 // A cluster that stores its users and settings passes a change on by itself, also to nodes that are down.
 
 import { encodeCommand, latin1 } from '@slotmesh/resp';
-import { listArguments } from '../protocol/arguments.ts';
+import { listArguments, wordAt } from '../protocol/arguments.ts';
 import type { Task } from '../runtime/task.ts';
-import type { NodesCall } from './rule.ts';
+import type { NodeAnswer, NodesCall } from './rule.ts';
 
 const SCOPE = 'slotmesh-scope';
 
@@ -18,7 +18,10 @@ export function* setForCluster(call: NodesCall): Task<Uint8Array | null> {
   return isUnknown || text.startsWith('+PARTLY') ? null : reply;
 }
 
-export function* storesUsers(call: NodesCall): Task<boolean> {
+/** A change of one user reaches every node. But a node that fails to read or write its ACL file has not done its job. */
+export function* excusesOfUsers(call: NodesCall): Task<(answer: NodeAnswer) => boolean> {
   const reply = yield* call.ask(call.slots[0] ?? 0, ['CLUSTER', 'INFO']);
-  return latin1(reply).includes('cluster_settings_digest:');
+  const storesUsers = latin1(reply).includes('cluster_settings_digest:');
+  const usesFile = ['load', 'save'].includes(wordAt(call.args, 1));
+  return ({ problem }) => storesUsers && (problem !== undefined || !usesFile);
 }
