@@ -18,6 +18,11 @@ export function* shardIdsOf(
   return replies.map((reply) => (isFailure(reply) ? null : textOf(reply)));
 }
 
+function hasRunSince({ report: { info } }: LiveNode, timeMs: number): boolean {
+  const nowMs = Number(info.get('server_time_usec')) / 1000;
+  return nowMs - Number(info.get('uptime_in_seconds')) * 1000 <= timeMs;
+}
+
 export interface LossSearch {
   readonly cluster: ClusterAccess;
   readonly nodes: readonly LiveNode[];
@@ -26,8 +31,9 @@ export interface LossSearch {
 }
 
 /**
- * A shard is lost if the owners of its slots have no keys at all. It is also lost if the cluster does not have that shard any more, and
- * lacks most of its lasting keys. A shard that was removed in good order has left those with the others.
+ * A shard is lost if the owners of its slots have no keys at all, unless its primary has run since the backup: then clients have deleted
+ * them. It is also lost if the cluster does not have that shard any more, and lacks most of its lasting keys. A shard that was removed in
+ * good order has left those with the others.
  */
 export function* lostShards(
   { cluster, nodes, folder, send }: LossSearch,
@@ -40,6 +46,7 @@ export function* lostShards(
   for (const shard of shards.filter(({ keys }) => keys > 0)) {
     const owners = primaries.filter(({ slots }) => slots.intersects(shard.slots));
     const isThere = ids.includes(shard.shard ?? '') || nodes.some((node) => isOf(shard, node));
+    if (owners.some((node) => isOf(shard, node) && hasRunSince(node, shard.takenAtMs))) continue;
     if (owners.every(({ report }) => keyCountOf(report.info) === 0)) lost.push(shard);
     else if (!isThere) {
       const nowMs = Number(owners[0].report.info.get('server_time_usec')) / 1000;

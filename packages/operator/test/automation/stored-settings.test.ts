@@ -279,6 +279,23 @@ describe('restore', () => {
     expect(site.call(1, 'ACL', 'LIST')).toEqual(source.call(0, 'ACL', 'LIST'));
   });
 
+  it('with missingOnly leaves a shard alone that clients have emptied, but not one that has restarted empty', () => {
+    const [site, folder] = [Site.formed(2, 0), new Folder()];
+    site.fill(20);
+    site.servers.advance(2000);
+    site.operate({ name: 'backup', folder });
+    const sizes = () => [0, 1].map((node) => site.call(node, 'DBSIZE'));
+    const [, before] = sizes();
+    site.call(0, 'FLUSHALL');
+    site.kill(1);
+    site.servers.advance(2000);
+    site.start(1);
+    site.servers.advance(6000);
+    expect(sizes()).toEqual([0, 0]);
+    site.operate({ name: 'restore', folder, missingOnly: true });
+    expect(sizes()).toEqual([0, before]);
+  });
+
   it('with missingOnly brings a lost shard back, and leaves deletions and new values alone', () => {
     const [site, folder] = [Site.formed(3, 0), new Folder()];
     const keys = range(90).map((i) => `key ${i}`);
