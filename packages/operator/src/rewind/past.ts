@@ -24,6 +24,10 @@ import type { Found } from './history.ts';
 import type { RewindHost } from './ports.ts';
 
 const KEYS_PER_BATCH = 1000;
+/** What a name takes on the heap beside its bytes, at most: its string or view, and its entry in a table. */
+const NAME_OVERHEAD_BYTES = 100;
+/** A `Set` holds no more. */
+const NAMES_MAX: number = 2 ** 24;
 /** A node loads a piece in one turn. */
 const PIECE_BYTES: number = 256 * 1024;
 
@@ -99,13 +103,31 @@ export function idOf(database: number, key: Uint8Array): string {
   return `${database} ${latin1(key)}`;
 }
 
+/** Returns {@link idOf} for names that stay on the heap. It refuses before they exhaust the heap, and before any key has changed. */
+function nameKeeper(bytesMax: number): typeof idOf {
+  let [count, bytes] = [0, 0];
+  return (database, key) => {
+    bytes += key.length + NAME_OVERHEAD_BYTES;
+    const isTooMany = ++count > NAMES_MAX;
+    if (!isTooMany && bytes <= bytesMax) return idOf(database, key);
+    const moreHeap = isTooMany
+      ? ''
+      : ', give the tool more heap with NODE_OPTIONS=--max-old-space-size=MB';
+    refuse(
+      `the names of these keys do not fit into the tool's memory. Rewind them in parts with --match${moreHeap}, or rewind the whole cluster`,
+    );
+  };
+}
+
 /** Clients may work meanwhile, so the numbers are those of about now. @throws Disruption, ImportError */
 export function* compare(
   { target, output }: Job,
   shards: readonly Shard[],
   parts: readonly PastPart[],
   { match, missingOnly }: Scope,
+  namesBytesMax = Number.POSITIVE_INFINITY,
 ): Task<Difference> {
+  const holdName = nameKeeper(namesBytesMax);
   const side: Side = { channel: target.channel, owners: shards, greeting: TARGET_GREETING };
   const isWhole = match === null && !missingOnly;
   const present = shards.reduce((sum, { info }) => sum + keyCountOf(info), 0);
@@ -137,15 +159,15 @@ export function* compare(
         if (isMissing) returning++;
         else if (differs) changing++;
         else staying++;
-        if (!isWhole && (isMissing || differs)) written.add(idOf(database, key));
-        if (!isWhole && !missingOnly) kept.add(idOf(database, key));
+        if (!isWhole && (isMissing || differs)) written.add(holdName(database, key));
+        if (!isWhole && !missingOnly) kept.add(holdName(database, key));
       }
       const keysCompared = returning + changing + staying;
       output.status(`${keysCompared} keys compared`, { phase: 'comparing', keysCompared });
     }
   }
   const deleted =
-    match === null || missingOnly ? [] : yield* laterKeys(side, shards, match.text, kept);
+    match === null || missingOnly ? [] : yield* laterKeys(side, shards, match.text, kept, holdName);
   const going = isWhole ? Math.max(0, present - changing - staying) : deleted.length;
   return { returning, changing, going, expired, counts, written, deleted };
 }
@@ -156,6 +178,7 @@ function* laterKeys(
   shards: readonly Shard[],
   pattern: string,
   kept: ReadonlySet<string>,
+  holdName: typeof idOf,
 ): Task<KeyName[]> {
   const found = new Map<string, KeyName>();
   for (const shard of shards) {
@@ -166,7 +189,7 @@ function* laterKeys(
         const [next, keys] = listOf((yield* callIn(side, shard, database, [scan]))[0]);
         cursor = textOf(next);
         for (const key of listOf(keys) as Uint8Array[]) {
-          if (!kept.has(idOf(database, key))) found.set(idOf(database, key), { database, key });
+          if (!kept.has(idOf(database, key))) found.set(holdName(database, key), { database, key });
         }
       } while (cursor !== '0');
     }

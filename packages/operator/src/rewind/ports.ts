@@ -22,6 +22,8 @@ export interface LoggedData {
 /** The surroundings of one run. */
 export interface RewindHost extends ImportHost {
   readonly scratch: Scratch;
+  /** The heap that a rewind of some keys may fill with their names. Default: no limit. */
+  readonly namesBytesMax?: number;
   /** Loads the data as a node would, and passes them on as an RDB file. Returns the memory that they take. It may throw any error. */
   replay(data: LoggedData, write: (bytes: Uint8Array) => void): number;
 }

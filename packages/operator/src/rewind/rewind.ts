@@ -95,7 +95,8 @@ export class Rewind {
     this.#untilMs ??= 'atMs' in until ? until.atMs : reach.nowMs - until.agoMs;
     const untilMs = this.#untilMs;
     const parts = yield* this.#past(reach, untilMs);
-    const difference = yield* compare(job, shards, parts, scopeOf(match, missingOnly));
+    const scope = scopeOf(match, missingOnly);
+    const difference = yield* compare(job, shards, parts, scope, this.#host.namesBytesMax);
     const { returning, changing, going, expired, counts } = difference;
     const steps = [{ untilMs, returning, changing, going, expired }];
     const lines = summaryOf(untilMs, match, difference);

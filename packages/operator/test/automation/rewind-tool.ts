@@ -18,7 +18,7 @@ let runCount = 0;
 /** `dies` gets each step of CLUSTER IMPORT that is sent. If it is true, the tool sends nothing more, and `Killed` is thrown. */
 export function rewind(
   site: Site,
-  command: RewindCommand,
+  { namesBytesMax = Infinity, ...command }: RewindCommand & { namesBytesMax?: number },
   dies: (step: string) => boolean = () => false,
 ): RewindResult | null {
   const { time } = site.servers;
@@ -69,6 +69,7 @@ export function rewind(
     output: { step: () => undefined, note: () => undefined, status: () => undefined },
     uniqueId: () => `run-${runCount++}`,
     replay: replayData,
+    namesBytesMax,
     scratch: {
       append: (name, bytes) =>
         files.set(name, Buffer.concat([files.get(name) ?? new Uint8Array(), bytes])),

@@ -63,6 +63,34 @@ describe('a whole rewind', () => {
     expect(digests(site)).toEqual(wrong);
   });
 
+  it('lets no blocked client or open transaction write behind the fence, or act on a stale read', () => {
+    const { site } = filled();
+    site.ask('RPUSH', 'jobs', 'first');
+    const [time, right] = [mark(site), digests(site)];
+    flush(site);
+    const [primary] = primaries(site);
+    const replies: Record<string, unknown[]> = { worker: [], watcher: [], writer: [] };
+    const senders = Object.values(replies).map((list) => {
+      const client = site.servers.connect(primary);
+      return (line: string) => client.send(line.split(' '), (reply) => list.push(reply));
+    });
+    const [worker, watcher, writer] = senders;
+    worker('BLPOP jobs 0');
+    for (const line of ['WATCH counter', 'MULTI', 'SET counter 0']) watcher(line);
+    for (const line of ['MULTI', 'SET late 1']) writer(line);
+    site.servers.advance(100);
+    expect(() => rewind(site, { until: time }, (step) => step === 'SNAPSHOT')).toThrow(Killed);
+    writer('EXEC');
+    site.servers.advance(100);
+    rewind(site, { until: 'continue' });
+    watcher('EXEC');
+    site.servers.advance(100);
+    expect(String(replies.worker)).toContain('UNBLOCKED');
+    expect(replies.watcher.at(-1)).toBeNull();
+    expect(String(replies.writer.at(-1))).toContain('LOADING');
+    expect(digests(site)).toEqual(right);
+  });
+
   it('leaves functions as they are, and loads a history that has them, with large values and other databases', () => {
     const { site } = filled();
     const load = (result: number) =>
@@ -278,6 +306,16 @@ describe('a rewind of some keys', () => {
     expect(['key 1', 'key 2', 'key 99', 'counter'].map((key) => site.ask('GET', key))).toEqual(
       expected,
     );
+  });
+
+  it('refuses before any change if their names exceed the memory of the tool', () => {
+    const { site, time } = filled();
+    flush(site);
+    const command = { until: time, missingOnly: true, namesBytesMax: 1000 };
+    expect(() => rewind(site, command)).toThrow(/do not fit into the tool's memory.*--match/);
+    expect(site.ask('DBSIZE')).toBe(0);
+    rewind(site, { ...command, match: 'key 1' });
+    expect(site.ask('GET', 'key 1')).toBe('of key 1');
   });
 
   it('brings back values of every type, and no key that has expired since', () => {

@@ -244,7 +244,7 @@ function abort({ context, reply }: Call): void {
 
 /** `RECORD record` */
 function takeRecord({ context, args, reply }: Call): void {
-  context.server.importState.set(latin1Of(args, 3));
+  setRecord(context.server, latin1Of(args, 3));
   context.dirty = true;
   reply.simple('OK');
 }
@@ -325,6 +325,13 @@ function setPosition(context: CommandContext, part: number, position: ImportPosi
 function store({ server }: CommandContext, record: ImportRecord | null): void {
   const text = record === null ? '' : formatImportRecord(record);
   if (text === server.importState.text) return;
-  server.importState.set(text);
+  setRecord(server, text);
   if (server.feed.isActive) server.propagation.add(ANY_DATABASE, importRecordNote(text), false);
+}
+
+/** The keys of a snapshot arrive without events. So no transaction may rely on what its client has read before the import. */
+function setRecord({ importState, watchedKeys }: CommandContext['server'], text: string): void {
+  const wasActive = importState.isActive;
+  importState.set(text);
+  if (wasActive && !importState.isActive) watchedKeys.touchEvery();
 }
