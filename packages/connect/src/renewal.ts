@@ -1,19 +1,7 @@
 // A program that keeps running has to follow its files of passwords, secrets and certificates, which operators replace.
 
-import { statSync } from 'node:fs';
+import { fileVersion } from '@slotmesh/io/internal';
 import { OptionError } from './errors.ts';
-
-/** Changes when a file or a folder is written or replaced. A pipe never changes, because it can be read only once. */
-function versionOf(path: string): string {
-  try {
-    const stats = statSync(path);
-    return stats.isFile() || stats.isDirectory()
-      ? `${stats.ino} ${stats.ctimeMs} ${stats.size}`
-      : '';
-  } catch {
-    return 'missing';
-  }
-}
 
 /**
  * Calls `read` now, and again when the result is asked for after one of the files has changed. A file that is missing or half
@@ -21,7 +9,7 @@ function versionOf(path: string): string {
  * @throws OptionError from the first call of `read`
  */
 export function renewed<T>(paths: readonly (string | undefined)[], read: () => T): () => T {
-  const versions = (): string => paths.map((path) => path && versionOf(path)).join();
+  const versions = (): string => paths.map((path) => path && fileVersion(path)).join();
   let seen = versions();
   let value = read();
   return () => {

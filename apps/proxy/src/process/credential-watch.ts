@@ -1,6 +1,6 @@
 // Gives a running proxy the passwords and certificates that its files have now. Its other settings wait for SIGHUP.
 
-import { statSync } from 'node:fs';
+import { fileVersion } from '@slotmesh/io/internal';
 import type { RedisProxy } from '../proxy.ts';
 import { type ProxySettings, SettingsError } from '../settings/settings.ts';
 
@@ -11,17 +11,9 @@ function stateOf(settings: ProxySettings): string {
   const { tlsCertFile, tlsKeyFile, tlsCaCertFile, tlsCaCertDir } = settings;
   const { nodeCert, nodeKey, nodeCacert, nodeCacertdir } = settings;
   const ofClients = [tlsCertFile, tlsKeyFile, tlsCaCertFile, tlsCaCertDir];
-  const versions = [...ofClients, nodeCert, nodeKey, nodeCacert, nodeCacertdir].map(versionOf);
+  const paths = [...ofClients, nodeCert, nodeKey, nodeCacert, nodeCacertdir];
+  const versions = paths.map((path) => path && fileVersion(path));
   return JSON.stringify([password, nodePassword, tlsKeyFilePass, versions]);
-}
-
-function versionOf(path: string | undefined): string {
-  try {
-    const stats = statSync(path ?? '');
-    return stats.isFile() || stats.isDirectory() ? `${stats.ino} ${stats.ctimeMs}` : '';
-  } catch {
-    return '';
-  }
 }
 
 /** `read` gives the settings that are in force, with what their password files have now. */

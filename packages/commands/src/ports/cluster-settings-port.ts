@@ -2,7 +2,7 @@
 
 import type { ConfigSetOutcome } from './config-outcome.ts';
 
-/** A directive that somebody has changed. */
+/** A directive whose value a command, a flag or a preset has set. */
 export interface SettingRow {
   readonly name: string;
   readonly value: string;

@@ -2,6 +2,7 @@
 
 export { type CloseReason, Connection } from '../connection.ts';
 export { inheritOwner } from '../file-owner.ts';
+export { fileVersion } from '../file-version.ts';
 export { unlessForbidden } from '../forbidden.ts';
 export { listenTcp, listenUnix } from '../listener.ts';
 export { HeldLock, lockWord } from '../lock/held-lock.ts';

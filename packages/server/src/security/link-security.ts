@@ -231,9 +231,7 @@ export class LinkSecurity {
     const host = this.hostFor(tlsSwitch);
     const { network } = host;
     const connect: Host['network']['connect'] = (target, handler) => {
-      const isProven =
-        this.#secrets[0] !== NO_SECRET || (config.isOn('tls-cluster') && config.isOn(tlsSwitch));
-      return isProven && config.isOn('cluster-enabled')
+      return this.#provesNodesOver(tlsSwitch) && config.isOn('cluster-enabled')
         ? connectAsNode((inner) => network.connect(target, inner), handler)
         : network.connect(target, handler);
     };
@@ -242,11 +240,12 @@ export class LinkSecurity {
 
   /** Whether other nodes need no password to log in here. @internal */
   get provesNodes(): boolean {
+    return this.#provesNodesOver('tls-replication');
+  }
+
+  #provesNodesOver(tlsSwitch: TlsSwitch): boolean {
     const { config } = this.#parts;
-    return (
-      this.#secrets[0] !== NO_SECRET ||
-      (config.isOn('tls-cluster') && config.isOn('tls-replication'))
-    );
+    return this.#secrets[0] !== NO_SECRET || (config.isOn('tls-cluster') && config.isOn(tlsSwitch));
   }
 
   /**

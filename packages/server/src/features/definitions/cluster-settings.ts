@@ -106,7 +106,7 @@ export class ClusterSettings implements ClusterSettingsPort {
     });
   }
 
-  /** Null for a directive that nobody has changed. */
+  /** Null for a directive that no command, flag or preset has set. */
   #originOf(directive: Directive): string | null {
     const { config } = this.#parts;
     const value = config.textOf(directive);
