@@ -105,6 +105,9 @@ importers:
       '@slotmesh/io':
         specifier: workspace:^
         version: link:../../packages/io
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../../packages/machine
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../../packages/metrics
@@ -160,6 +163,9 @@ importers:
       '@slotmesh/keyspace':
         specifier: workspace:^
         version: link:../../packages/keyspace
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../../packages/machine
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../../packages/resp
@@ -172,6 +178,9 @@ importers:
       '@slotmesh/slot-migration':
         specifier: workspace:^
         version: link:../../packages/slot-migration
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../../packages/topology
     devDependencies:
       bullmq:
         specifier: 6.9.0
@@ -306,6 +315,9 @@ importers:
       '@slotmesh/slot-migration':
         specifier: workspace:^
         version: link:../../packages/slot-migration
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../../packages/topology
     devDependencies:
       '@playwright/test':
         specifier: 1.66.1
@@ -349,24 +361,27 @@ importers:
       '@slotmesh/conf-file':
         specifier: workspace:^
         version: link:../conf-file
-      '@slotmesh/crc16-slots':
-        specifier: workspace:^
-        version: link:../crc16-slots
       '@slotmesh/glob':
         specifier: workspace:^
         version: link:../glob
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
 
   packages/aof:
     dependencies:
-      '@slotmesh/crc16-slots':
+      '@slotmesh/command-table':
         specifier: workspace:^
-        version: link:../crc16-slots
+        version: link:../command-table
       '@slotmesh/kernels':
         specifier: workspace:^
         version: link:../kernels
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/rdb':
         specifier: workspace:^
         version: link:../rdb
@@ -420,6 +435,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
 
   packages/cluster-core:
     dependencies:
@@ -535,6 +553,9 @@ importers:
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../topology
 
   packages/extension: {}
 
@@ -572,9 +593,9 @@ importers:
 
   packages/io:
     dependencies:
-      '@slotmesh/crc16-slots':
+      '@slotmesh/machine':
         specifier: workspace:^
-        version: link:../crc16-slots
+        version: link:../machine
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics
@@ -601,6 +622,9 @@ importers:
       '@slotmesh/glob':
         specifier: workspace:^
         version: link:../glob
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
 
   packages/lua: {}
 
@@ -689,6 +713,9 @@ importers:
       '@slotmesh/kernels':
         specifier: workspace:^
         version: link:../kernels
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
@@ -698,6 +725,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics
@@ -746,6 +776,9 @@ importers:
       '@slotmesh/slot-migration':
         specifier: workspace:^
         version: link:../slot-migration
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../topology
 
   packages/playground:
     dependencies:
@@ -825,21 +858,24 @@ importers:
       '@slotmesh/router':
         specifier: workspace:^
         version: link:../router
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../topology
 
   packages/rdb:
     dependencies:
-      '@slotmesh/crc16-slots':
-        specifier: workspace:^
-        version: link:../crc16-slots
       '@slotmesh/kernels':
         specifier: workspace:^
         version: link:../kernels
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
 
   packages/replication:
     dependencies:
-      '@slotmesh/crc16-slots':
+      '@slotmesh/command-table':
         specifier: workspace:^
-        version: link:../crc16-slots
+        version: link:../command-table
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine
@@ -998,9 +1034,15 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../topology
 
   packages/slot-store:
     dependencies:
@@ -1013,6 +1055,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
 
 packages:
 

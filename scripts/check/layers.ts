@@ -33,31 +33,34 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['json', pure('extension')],
   ['bloom', pure('extension')],
   ['kernels', pure()],
-  ['rdb', { imports: ['crc16-slots', 'kernels'], pure: true, impureFolder: 'async' }],
-  ['aof', pure('crc16-slots', 'kernels', 'resp', 'rdb')],
   ['machine', pure()],
-  ['replication', pure('crc16-slots', 'machine', 'resp')],
+  ['topology', pure('crc16-slots', 'machine')],
+  ['command-table', pure('resp')],
+  ['rdb', { imports: ['machine', 'kernels'], pure: true, impureFolder: 'async' }],
+  ['aof', pure('machine', 'command-table', 'kernels', 'resp', 'rdb')],
+  ['replication', pure('command-table', 'machine', 'resp')],
   ['slot-store', pure('crc16-slots')],
   // Its folder `async` runs the rules on the caller's client.
-  ['slot-migration', { ...pure('crc16-slots', 'resp'), impureFolder: 'async' }],
-  ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
-  ['topology', pure('crc16-slots')],
-  ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file', 'kernels')],
+  [
+    'slot-migration',
+    { ...pure('crc16-slots', 'resp', 'machine', 'topology'), impureFolder: 'async' },
+  ],
+  ['cluster-bus', { ...pure('crc16-slots', 'machine'), impureFolder: 'async' }],
+  ['nodes-conf', pure('machine', 'topology', 'crc16-slots', 'conf-file', 'kernels')],
   ['gossip', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
   ['failover', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
-  ['durability', pure('machine', 'crc16-slots')],
+  ['durability', pure('machine', 'topology', 'crc16-slots')],
   ['cluster-core', pure('machine', 'topology', 'cluster-bus', 'gossip', 'failover', 'crc16-slots')],
   ['arena', pure()],
   ['collections', pure('kernels', 'arena', 'resp')],
-  ['keyspace', pure('arena', 'collections', 'crc16-slots', 'glob')],
-  ['command-table', pure('resp')],
+  ['keyspace', pure('machine', 'arena', 'collections', 'crc16-slots', 'glob')],
   ['prompt', pure('resp', 'command-table')],
-  ['acl', pure('crc16-slots', 'resp', 'conf-file', 'glob', 'command-table')],
+  ['acl', pure('machine', 'resp', 'conf-file', 'glob', 'command-table')],
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
   [
     'proxy-core',
-    pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics'),
+    pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics', 'topology'),
   ],
   [
     'operator',
@@ -72,11 +75,15 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'aof',
       'command-table',
       'router',
+      'topology',
     ),
   ],
   // Only re-exports, for released programs.
   ['migration', pure('operator', 'slot-migration', 'slot-store')],
-  ['observer', pure('crc16-slots', 'resp', 'slot-migration', 'operator', 'metrics', 'router')],
+  [
+    'observer',
+    pure('machine', 'crc16-slots', 'resp', 'slot-migration', 'operator', 'metrics', 'router'),
+  ],
   [
     'commands',
     pure(
@@ -177,7 +184,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       ...['conf-file', 'server', 'memory-host', 'observer', 'simulator'],
     ),
   ],
-  ['io', outside('crc16-slots', 'metrics')],
+  ['io', outside('machine', 'metrics')],
   // Node.js can read certificates, but not encode them.
   [
     'certificates',
@@ -207,6 +214,8 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   [
     'apps/node',
     outside(
+      'machine',
+      'topology',
       'crc16-slots',
       'resp',
       'keyspace',
@@ -226,11 +235,12 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file', 'rest')],
   [
     'apps/dashboard',
-    outside('crc16-slots', 'resp', 'prompt', 'metrics', 'observer', 'io', 'connect'),
+    outside('crc16-slots', 'machine', 'resp', 'prompt', 'metrics', 'observer', 'io', 'connect'),
   ],
   [
     'apps/slotmesh',
     outside(
+      'topology',
       'crc16-slots',
       'resp',
       'aof',

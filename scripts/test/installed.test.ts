@@ -136,6 +136,7 @@ describe('the install line of the READMEs', () => {
     expect(JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).devDependencies).toEqual({
       '@slotmesh/cluster-bus': expect.stringMatching(/^file:vendor\/slotmesh\//),
       '@slotmesh/crc16-slots': expect.stringMatching(/^file:vendor\/slotmesh\//),
+      '@slotmesh/machine': expect.stringMatching(/^file:vendor\/slotmesh\//),
     });
     const program = "typeof require('@slotmesh/cluster-bus').BusDecoder";
     expect((await run(process.execPath, ['-p', program], { cwd: folder })).stdout).toBe(

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline/promises';
 import { withLoginAdvice } from '@slotmesh/connect';
+import { withoutPasswordsOf } from '@slotmesh/connect/internal';
 import { type AdminCommand, AdminError, ClusterAdmin, checkHealth } from '@slotmesh/operator';
 import {
   Import,
@@ -13,7 +14,6 @@ import {
   type Task,
 } from '@slotmesh/operator/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
-import { withoutPasswordsOf } from '@slotmesh/resp/internal';
 import { MigrationError, type NodeAddress, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { runSchedule } from './backup-schedule.ts';

@@ -4,9 +4,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Listener, Logger, type LogLevel, logWriter } from '@slotmesh/io';
 import { listenUnix } from '@slotmesh/io/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { type ElectionPolicy, errorText, Server, StartError } from '@slotmesh/server';
 import type { Config, DirectiveName } from './config/config.ts';
 import { backlogMax, warnOfBacklog } from './host/backlog.ts';

@@ -1,7 +1,7 @@
 // The users of one server.
 
 import type { CommandTable } from '@slotmesh/command-table';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { type CommandCatalog, catalogOf } from './command-catalog.ts';
 import { AclError } from './errors.ts';
 import { hashOf, includesHash } from './passwords.ts';

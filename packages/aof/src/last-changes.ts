@@ -5,8 +5,9 @@
 // says that the command or transaction before it ends at offset N. Those that follow in the same batch without a comment are as long
 // in the stream as in the file. A new file has `#UNCHANGED:N` at its start: the last change before it was at offset N.
 
+import { isReceiptNote, isTimeNote } from '@slotmesh/command-table/internal';
 import { encodeCommand, latin1 } from '@slotmesh/resp';
-import { isReceiptNote, isTimeNote, isWord } from '@slotmesh/resp/internal';
+import { isWord } from '@slotmesh/resp/internal';
 import { AofReader } from './reader.ts';
 import { parseSeal, STREAM_PREFIX, UNCHANGED_PREFIX } from './seal.ts';
 import { beginsSeal } from './seal-search.ts';

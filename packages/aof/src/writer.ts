@@ -1,6 +1,6 @@
 // Hot path: per command written. Makes the bytes of an append-only file: batches of commands, each followed by a seal.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { type Arguments, isFinalBuffer, writeBytes, writeLatin1 } from '@slotmesh/resp';
 import { Blocks } from './blocks.ts';
 import { crc32 } from './crc32.ts';

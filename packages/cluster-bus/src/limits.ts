@@ -2,7 +2,7 @@
 // connection can make them buffer 4 GiB); here a frame above its type's maximum closes the link
 // before anything is kept of it.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 
 /** Maxima of what one frame may hold. Bytes, unless it says otherwise. */
 export interface BusLimits {

@@ -1,8 +1,8 @@
 // Checks the options of a cluster node.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { FAILOVER_RULES } from '@slotmesh/failover/internal';
 import { GOSSIP_RULES } from '@slotmesh/gossip/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { type ClusterOptions, clusterDefaults } from './contract.ts';
 
 const RULES: OptionRules<ClusterOptions> = {

@@ -1,8 +1,8 @@
 // Addresses as people type them: host:port, IPv6 with or without brackets, the path of a unix socket, or a URL.
 
 import { isIPv6 } from 'node:net';
-import { withoutPassword as hidePassword } from '@slotmesh/resp/internal';
 import { OptionError } from './errors.ts';
+import { withoutPassword } from './passwords.ts';
 
 /** Where a server accepts clients. With port 0, `host` is the path of a unix socket, as in CLIENT LIST. */
 export interface Address {
@@ -71,11 +71,6 @@ export function parseDatabase(text: string): number {
 export function formatAddress({ host, port }: Address): string {
   if (port === 0) return host;
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
-/** A word of the command line as an error may quote it. */
-export function withoutPassword(text: string): string {
-  return hidePassword(text);
 }
 
 function isHost(text: string): boolean {

@@ -19,7 +19,6 @@ export {
   type Endpoint,
   formatAddress,
   parseEndpoint,
-  withoutPassword,
 } from './address.ts';
 export {
   CONNECTION_FLAGS,
@@ -30,5 +29,6 @@ export {
 export { ConnectionError, OptionError, withLoginAdvice } from './errors.ts';
 export { type Flags, type FlagValues, parseFlags } from './flags.ts';
 export { readPasswordFile } from './password-file.ts';
+export { withoutPassword } from './passwords.ts';
 export { openSocket, ServerConnection } from './server-connection.ts';
 export { createTlsClient, type TlsSettings } from './tls.ts';

@@ -1,8 +1,8 @@
 // The machine of one node. It is a keeper for any shard that asks. For its own shard it is a leader, a candidate or a replica.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type EffectSink, type Millis, type StateMachine, unreachable } from '@slotmesh/machine';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { Campaign } from './campaign.ts';
 import { type Context, mayLead } from './context.ts';
 import type {

@@ -1,6 +1,6 @@
 // Which nodes store a shard's record. The shard needs a majority of them, so no two should be lost together.
 
-import { crowdingOf } from '@slotmesh/crc16-slots/internal';
+import { crowdingOf } from '@slotmesh/topology/internal';
 import type { DurabilityFacts, Place } from './contract.ts';
 import { KEEPER_COUNT } from './limits.ts';
 import type { Member } from './record.ts';

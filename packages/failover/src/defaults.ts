@@ -1,4 +1,4 @@
-import { type OptionRules, option } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option } from '@slotmesh/machine/internal';
 import type { CompleteFacts, FailoverFacts, FailoverOptions } from './contract.ts';
 
 /** The defaults of redis.conf, with the write lease. */

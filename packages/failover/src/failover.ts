@@ -2,9 +2,9 @@
 // a primary that was replaced. It interoperates with redis-server 7.0 and Valkey. Where it is
 // stricter, the file of the rule says so.
 
-import { readOptions } from '@slotmesh/crc16-slots/internal';
 import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import { assert, unreachable } from '@slotmesh/machine';
+import { readOptions } from '@slotmesh/machine/internal';
 import {
   countEpochSharers,
   EPOCH_MAX,

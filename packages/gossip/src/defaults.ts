@@ -1,4 +1,4 @@
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { NO_LABELS } from '@slotmesh/topology';
 import type { Announcement, GossipFacts, GossipOptions } from './state/contract.ts';
 

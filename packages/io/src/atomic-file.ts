@@ -6,7 +6,7 @@
 // other runs straight through.
 
 import { dirname } from 'node:path';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { errorCode, FileError, type FileStep } from './errors.ts';
 import { FILE_MODE } from './file-mode.ts';
 import {

@@ -1,4 +1,4 @@
-import { option } from '@slotmesh/crc16-slots/internal';
+import { option } from '@slotmesh/machine/internal';
 
 /** The rule for an option with permissions. Text stays text, because Node.js reads it as octal. */
 export const FILE_MODE: typeof option.text = option.matching('permissions such as 0o600', (mode) =>

@@ -3,7 +3,7 @@
 import { chmodSync, unlinkSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { getSystemErrorName } from 'node:util';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { acceptPriority } from './accept-priority.ts';
 import { tryBind } from './bind-trial.ts';
 import { Connection, type ConnectionHandler } from './connection.ts';

@@ -2,7 +2,7 @@
 // read the rest, so the form is theirs to keep.
 
 import { appendFileSync, fstatSync, writeSync } from 'node:fs';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { printable } from './printable.ts';
 
 /** How much a line matters. The log of a program begins at one of these levels. */

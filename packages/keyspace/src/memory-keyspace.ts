@@ -9,7 +9,7 @@ import {
 } from '@slotmesh/arena';
 import { Collections } from '@slotmesh/collections';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { BlockCompactor } from './block-compactor.ts';
 import { EmptiedStores } from './emptied-stores.ts';
 import { AccessClock, Xorshift } from './entries/access-clock.ts';

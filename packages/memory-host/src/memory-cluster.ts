@@ -1,7 +1,7 @@
 // A whole cluster in one process, without a port or a file. Its time passes when it is told to, so a failover takes milliseconds.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Random, seededRandom } from '@slotmesh/machine';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { ProxyCoreSettings } from '@slotmesh/proxy-core';
 import type { NewNode } from '@slotmesh/topology';
 import { findProblem, type Problem } from './cluster-health.ts';

@@ -1,7 +1,7 @@
 // The files of one machine, in memory. They outlive the processes that write them. Everything that would wait for a disk is done in a later
 // turn.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { concatBytes } from '@slotmesh/resp/internal';
 import type {
   ByteSource,

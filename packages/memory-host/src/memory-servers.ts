@@ -1,8 +1,8 @@
 // Servers in one process, joined by a network in memory. Their time passes when it is told to, so the expiry of a key takes no time.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { Extension } from '@slotmesh/extension';
 import { seededRandom } from '@slotmesh/machine';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { Reply } from '@slotmesh/resp';
 import { BUS_PORT_OFFSET, type ConnectionHandler, type ConnectionTarget } from '@slotmesh/server';
 import { MemoryClient } from './memory-client.ts';

@@ -1,6 +1,7 @@
 // The reply to CLUSTER NODES has the lines of nodes.conf, without its last one.
 
-import { withoutGarbledHosts, wrongType } from '@slotmesh/crc16-slots/internal';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
+import { withoutGarbledHosts } from '@slotmesh/topology/internal';
 import { parseNodeLine } from './node-line.ts';
 import type { NodesConfNode } from './nodes-conf.ts';
 import { decode, linesOf } from './parse.ts';

@@ -1,6 +1,6 @@
 // Writes a whole file, so that the oldest of its readers understands every line of it, with the checksum at its end.
 
-import { option } from '@slotmesh/crc16-slots/internal';
+import { option } from '@slotmesh/machine/internal';
 import { checkConf } from './check.ts';
 import { formatHandovers } from './handovers.ts';
 import { DIALECTS, formatVarsLabels, type LabelAudience, type NodesConfDialect } from './labels.ts';

@@ -2,7 +2,7 @@
 // line alone are checked here, those between nodes in check.ts.
 
 import { SLOT_COUNT, type SlotRange, SlotSet } from '@slotmesh/crc16-slots';
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { NodesConfError, type NodesConfErrorCode } from './errors.ts';
 import { formatLineLabels, type LabelAudience, quote, readLineLabels } from './labels.ts';
 import {

@@ -1,7 +1,8 @@
 // Between a configuration and the table that a running node keeps. What does not survive a restart stays behind: links,
 // failure reports, offsets, handshakes. What a peer of Redis's kind forgets, this forgets too.
 
-import { option, readOptions, wrongType } from '@slotmesh/crc16-slots/internal';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
+import { option, readOptions } from '@slotmesh/machine/internal';
 import {
   type DurableTable,
   NO_LABELS,

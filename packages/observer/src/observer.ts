@@ -1,6 +1,6 @@
 // Joins the parts of an observer: the watch, the operator and the scraper.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { flawOf } from './actions/check-action.ts';
 import { Operator } from './actions/operator.ts';
 import type { Observer, ObserverOptions } from './api.ts';

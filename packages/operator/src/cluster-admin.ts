@@ -1,6 +1,6 @@
 // Everything that an operator does to a cluster, as tasks without a connection or a clock.
 
-import { option } from '@slotmesh/crc16-slots/internal';
+import { option } from '@slotmesh/machine/internal';
 import type { CommandArgument } from '@slotmesh/resp';
 import {
   type ClusterReply,

@@ -1,7 +1,7 @@
 // Payloads of DUMP, RESTORE and MIGRATE: type, value, version (two bytes) and checksum.
 
-import { option } from '@slotmesh/crc16-slots/internal';
 import { Crc64, checkBytes } from '@slotmesh/kernels/internal';
+import { option } from '@slotmesh/machine/internal';
 import { Cursor } from './decoding/cursor.ts';
 import { decodeValue } from './decoding/decode-value.ts';
 import { CollectionDecoder, isCollection } from './decoding/visit-value.ts';

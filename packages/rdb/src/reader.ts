@@ -6,8 +6,8 @@
 //
 // For a visitor, each part of a collection is an item. A reader that works in slices also takes long strings out of their items.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Crc64 } from '@slotmesh/kernels/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { ArrivingString, LONG_STRING_BYTES, type StringHead } from './decoding/arriving-string.ts';
 import { ChunkedInput } from './decoding/chunked-input.ts';
 import { Cursor } from './decoding/cursor.ts';

@@ -1,8 +1,8 @@
 // Hot path: per entry. Writes an RDB file into a buffer that the caller can empty at any time, so a file can be streamed
 // in slices between other work. String values are written directly from the caller's buffer.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Crc64 } from '@slotmesh/kernels/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { encodeValue, typeOfValue } from './encoding/encode-value.ts';
 import { RdbEncoder } from './encoding/encoder.ts';
 import { RdbUsageError } from './errors.ts';

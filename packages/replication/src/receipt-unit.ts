@@ -1,8 +1,9 @@
 // Hot path: per command of the stream. Each write of a proxy comes as MULTI, the write, a note with its receipt, and EXEC. A replica
 // that has received all four runs them as one command, which costs about half as much. Everything else takes the path of transactions.
 
+import { RECEIPT_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1Bytes, RECEIPT_NOTE_HEAD } from '@slotmesh/resp/internal';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 
 const MULTI = latin1Bytes('*1\r\n$5\r\nMULTI\r\n');
 const ECHO = latin1Bytes('*2\r\n$4\r\nECHO\r\n');

@@ -24,3 +24,8 @@ export function loginCommands({ user, password, database, protocol }: Login): st
   if (database) commands.push(['SELECT', String(database)]);
   return commands;
 }
+
+/** A server that does not know AUTH or HELLO quotes their arguments in its error. */
+export function withoutArguments(error: string): string {
+  return error.replace(/, with args beginning.*/s, '');
+}

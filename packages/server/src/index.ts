@@ -16,7 +16,7 @@
 
 export type { BusCodec, ElectionPolicy } from '@slotmesh/cluster-core';
 export { quoteArgument, splitArguments } from '@slotmesh/conf-file';
-export { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+export { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 export type { DirectClient } from './clients/client.ts';
 export type { ClusterNode } from './cluster/cluster-node.ts';
 export { Config, type Directories } from './config/config.ts';

@@ -1,7 +1,7 @@
 // Makes a server a node of a cluster: opens nodes.conf, and connects the cluster's rules to the other parts of the server.
 
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { NodeIndex } from '@slotmesh/topology';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';
 import type { CopiesPort } from './cluster/copies-port.ts';

@@ -3,8 +3,8 @@
 import type { ElectionPolicy } from '@slotmesh/cluster-core';
 import type { ShutdownRequest } from '@slotmesh/commands';
 import type { CommandProcessor } from '@slotmesh/commands/internal';
-import { type OptionRules, option } from '@slotmesh/crc16-slots/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
+import { type OptionRules, option } from '@slotmesh/machine/internal';
 import type { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import type { Config } from './config/config.ts';

@@ -4,9 +4,9 @@
 
 import type { AppendOnlyPort, ShutdownRequest } from '@slotmesh/commands';
 import { CommandProcessor, type Ports } from '@slotmesh/commands/internal';
-import { readOptions } from '@slotmesh/crc16-slots/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
 import { MemoryKeyspace } from '@slotmesh/keyspace/internal';
+import { readOptions } from '@slotmesh/machine/internal';
 import { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';

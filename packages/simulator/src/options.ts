@@ -3,7 +3,7 @@
 
 import type { ClusterOptions } from '@slotmesh/cluster-core';
 import type { CommandGroup } from '@slotmesh/command-table';
-import { type OptionRules, option } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option } from '@slotmesh/machine/internal';
 import type { ReplicationOptions } from '@slotmesh/replication';
 
 /**

@@ -2,7 +2,7 @@
 // frequent and another rare, because what all of them together hide, two of them alone may show. Each option is drawn from a stream of its
 // own: setting one by hand leaves the others as they were. The command line can express all settings, so one command repeats any run.
 
-import { readOptions } from '@slotmesh/crc16-slots/internal';
+import { readOptions } from '@slotmesh/machine/internal';
 import { drawActor } from './driver.ts';
 import { judgeOf } from './judges.ts';
 import { type Assumption, OPTION_RULES, type SimulationOptions } from './options.ts';

@@ -8,8 +8,8 @@ import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { FileLock, replaceFileSync, type StartReport } from '@slotmesh/io';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { formCluster } from '../forming/form-cluster.ts';
 
 const USAGE = `Usage: slotmesh-cluster [--primaries 3] [--replicas 1] [--port 7000] [--dir .slotmesh] [--reset]

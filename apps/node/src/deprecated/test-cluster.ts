@@ -4,13 +4,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  BUS_PORT_OFFSET,
-  type OptionRules,
-  option,
-  readOptions,
-} from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { findDirective, StartError } from '@slotmesh/server';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { Config } from '../config/config.ts';
 import { formCluster } from '../forming/form-cluster.ts';
 import { Node } from '../node.ts';

@@ -5,7 +5,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { createTlsClient, ServerConnection, type TlsSettings } from '@slotmesh/connect';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { type OptionRules, option, readOptions, slotShare } from '@slotmesh/crc16-slots/internal';
+import { slotShare } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { infoOf, textOf } from '@slotmesh/resp/internal';
 import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/slot-migration';

@@ -2,9 +2,9 @@
 // handler for uncaught exceptions. Its timers do not keep the process alive.
 
 import { randomBytes } from 'node:crypto';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { Logger, type LogLevel } from '@slotmesh/io';
 import { NodeTime } from '@slotmesh/io/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { useLatin1Codec } from '@slotmesh/resp';
 import { type Config, endsProcess, type HostFiles, type HostTime, Server } from '@slotmesh/server';
 import { queued } from '../host/disk-queue.ts';

@@ -3,8 +3,8 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { withoutPassword } from '@slotmesh/connect';
 import { ListenError, type Listener, type TcpListenOptions } from '@slotmesh/io';
-import { withoutPassword } from '@slotmesh/resp/internal';
 import { type Config, errorText, type Log } from '@slotmesh/server';
 
 /** Errors that are ignored for an optional address (`-` prefix): the machine lacks the address or its family. */

@@ -4,9 +4,10 @@
 import { accessSync, closeSync, constants, openSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
+import { withoutPassword } from '@slotmesh/connect';
+import { withoutPasswordsOf } from '@slotmesh/connect/internal';
 import { endWithParent, Logger, type LogLevel, logWriter, reportToParent } from '@slotmesh/io';
 import { NodeTime, printable } from '@slotmesh/io/internal';
-import { withoutPassword, withoutPasswordsOf } from '@slotmesh/resp/internal';
 import {
   ConfigFileError,
   checkConfig,

@@ -4,9 +4,9 @@
 
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { Dashboard } from '@slotmesh/dashboard';
 import { type FormedNode, formCluster } from '@slotmesh/node';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { UsageError } from '../errors.ts';
 import { isFree, PORTS_TRIED } from '../ports.ts';
 import { ownCommand, shellWord } from '../process/own-command.ts';

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { UsageError } from '../errors.ts';
 import { DEFAULT_DASHBOARD_PORT } from '../ports.ts';
 import { LOOPBACK } from './binding.ts';

@@ -1,7 +1,7 @@
 // The program `slotmesh`: one server, a local cluster, and the programs of the other packages as commands.
 
 import { statSync } from 'node:fs';
-import { withoutPasswordsOf } from '@slotmesh/resp/internal';
+import { withoutPasswordsOf } from '@slotmesh/connect/internal';
 import { UsageError } from '../errors.ts';
 import { closestWord } from './closest-word.ts';
 import { withFreePort } from './free-port.ts';

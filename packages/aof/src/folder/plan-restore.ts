@@ -3,7 +3,7 @@
 // The new file has two seals and no commands. They name no replication history, so no replica can continue from a later offset. And
 // they record a clean stop, so a primary does not give way to a replica that has the later writes.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { Manifest } from '../manifest.ts';
 import type { AofHistory } from '../seal.ts';
 import { AofWriter } from '../writer.ts';

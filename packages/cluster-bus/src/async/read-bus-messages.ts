@@ -1,6 +1,6 @@
 // The decoder as an async iterator, for programs that read a socket or a capture.
 
-import { option } from '@slotmesh/crc16-slots/internal';
+import { option } from '@slotmesh/machine/internal';
 import { BusDecoder } from '../decoder.ts';
 import { BusDecodeError } from '../errors.ts';
 import type { BusLimits } from '../limits.ts';

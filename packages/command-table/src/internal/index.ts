@@ -1,4 +1,12 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
 export { type ClientFields, type ClientFilter, readClientFilters } from '../client-filters.ts';
+export {
+  isReceiptNote,
+  RECEIPT_NOTE_HEAD,
+  RECEIPTS_CLOSED,
+  RECEIPTS_COMMAND,
+} from '../receipt-words.ts';
 export { sortPatternsOf } from '../sort-patterns.ts';
+export { isTimeNote, TIME_NOTE_HEAD } from '../time-note.ts';
+export { isUpstashName, UPSTASH_NAME_ENDING } from '../upstash-name.ts';

@@ -1,9 +1,9 @@
 // All databases as the commands that rebuild them, as they are at one moment: the base of an append-only file without an RDB preamble.
 
 import { BufferCell, type Collections } from '@slotmesh/collections';
+import { TIME_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { type Database, NO_EXPIRY, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
-import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { Rebuilder } from '../data/registry/rebuilder.ts';

@@ -5,9 +5,10 @@
 
 import { type Slabs, writeBytes } from '@slotmesh/arena';
 import type { Collections } from '@slotmesh/collections';
+import { TIME_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { type Database, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import {
   type RdbEntry,
   type RdbEntryHead,
@@ -16,7 +17,6 @@ import {
   type RdbLimits,
   RdbReader,
 } from '@slotmesh/rdb';
-import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { IMPORT_RECORD_FIELD } from '../services/import-state.ts';

@@ -3,10 +3,10 @@
 // Entries of any database may come at any time (dataset-walk.ts). The file then says which one they are of, as often as needed.
 
 import { BufferCell, type Collections } from '@slotmesh/collections';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { TIME_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { type Database, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { type RdbEncoder, RdbWriter } from '@slotmesh/rdb';
-import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import {

@@ -4,8 +4,8 @@
 // may need them. But a command that fails ends nothing, and neither a client nor a sink learns of any change.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { isReceiptNote, isTimeNote } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
-import { isReceiptNote, isTimeNote } from '@slotmesh/resp/internal';
 import { ArgumentQueue, QueueReader } from '../bytes/argument-queue.ts';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { COMMAND_FAILED, DATABASE_FULL } from '../data/errors.ts';

@@ -3,7 +3,7 @@
 
 import type { User } from '@slotmesh/acl';
 import type { Command } from '@slotmesh/command-table';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
 import { type NameKind, noNames, type OwnNames } from '../names/own-names.ts';

@@ -1,7 +1,7 @@
 // How long to wait before trying again: exponential growth with full jitter, so that a hundred nodes that lost the same
 // peer do not come back in step.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 
 /** @deprecated Retry from `ConnectionHandler.onClosed`, with a delay of your own. */
 export interface BackoffOptions {

@@ -2,7 +2,7 @@
 // opened in time or when nothing has arrived for too long. Health is what the traffic says, not what the socket says: a
 // peer that was cut off silently keeps its socket for hours.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { Backoff, type BackoffOptions, DEFAULT_BACKOFF } from './backoff.ts';
 import { BufferedConnection, type CloseReason } from './buffered-connection.ts';
 import { NO_OUTPUT_LIMITS, type OutputLimits } from './output-meter.ts';

@@ -2,7 +2,7 @@
 // answers everything else. So a socket waits until its first record has arrived, and then until its turn has come.
 
 import type { Socket } from 'node:net';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { Connection, type TlsPeer } from '../connection.ts';
 import type { Accept } from '../listener.ts';
 import type { TlsServer } from './server.ts';

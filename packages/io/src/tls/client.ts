@@ -3,7 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { TlsError } from '../errors.ts';
 import {
   configuring,

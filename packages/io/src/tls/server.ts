@@ -3,7 +3,7 @@
 import { constants, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { TlsPeer } from '../connection.ts';
 import { errorCode, TlsError } from '../errors.ts';
 import {

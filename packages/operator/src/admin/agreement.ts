@@ -1,6 +1,5 @@
 // Whether the nodes have the same picture of their cluster, and the steps that wait for it.
 
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import {
   briefly,
   canFollow,
@@ -8,6 +7,7 @@ import {
   type ServerKind,
   serverKindOf,
 } from '@slotmesh/slot-migration/internal';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { type Call, callTo, type Stages, type Step } from './steps.ts';
 import { isLive, knows, type LiveNode, ownersOf, type SurveyedNode } from './survey.ts';
 

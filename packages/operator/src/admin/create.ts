@@ -1,9 +1,10 @@
 // Forms a cluster of empty nodes.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import { type Place, sharesMachine, sharesZone, slotShare } from '@slotmesh/crc16-slots/internal';
+import { slotShare } from '@slotmesh/crc16-slots/internal';
 import { type ClusterTask, keyCountOf } from '@slotmesh/slot-migration';
 import { briefly, count, ownEntryOf, type Run } from '@slotmesh/slot-migration/internal';
+import { type Place, sharesMachine, sharesZone } from '@slotmesh/topology/internal';
 import {
   awaitAgreement,
   awaitSync,

@@ -1,7 +1,7 @@
 // Places primaries and replicas so that the loss of one machine or zone takes no whole shard.
 
-import { crowdingOf } from '@slotmesh/crc16-slots/internal';
 import { formatOf } from '@slotmesh/slot-migration/internal';
+import { crowdingOf } from '@slotmesh/topology/internal';
 import { kindOf, mayFollow } from './agreement.ts';
 import { crowdingBeside, placeOf } from './places.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from './survey.ts';

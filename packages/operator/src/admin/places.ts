@@ -1,6 +1,6 @@
 // Where the surveyed nodes run, in the terms of the rule by which servers place their keepers.
 
-import { crowdingOf, type Place } from '@slotmesh/crc16-slots/internal';
+import { crowdingOf, type Place } from '@slotmesh/topology/internal';
 import type { LiveNode } from './survey.ts';
 
 export function placeOf({ host, report: { info } }: LiveNode): Place {

@@ -1,7 +1,7 @@
 // The steward's rules for places: they keep the primaries, and the nodes of each shard, on different machines and in different zones.
 // Each change lowers the crowding, or makes way for one that does, so the cluster comes to rest.
 
-import { CROWDING } from '@slotmesh/crc16-slots/internal';
+import { CROWDING } from '@slotmesh/topology/internal';
 import { replicate } from '../admin/create.ts';
 import { promotion } from '../admin/failover.ts';
 import { crowdingBeside } from '../admin/places.ts';

@@ -1,7 +1,7 @@
 // Decides what is wrong with a cluster. This file has the rules about several nodes, and `node-health.ts` those about one.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { option } from '@slotmesh/crc16-slots/internal';
+import { option } from '@slotmesh/machine/internal';
 import { planFix } from '@slotmesh/slot-migration';
 import { briefly, compareLibraries, count, groupSteps } from '@slotmesh/slot-migration/internal';
 import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';

@@ -1,6 +1,6 @@
 // The hosts, machines and zones whose loss would take a shard down.
 
-import { sharesMachine } from '@slotmesh/crc16-slots/internal';
+import { sharesMachine } from '@slotmesh/topology/internal';
 import { isInSync, PRIMARIES_FOR_FAILOVER } from '../admin/agreement.ts';
 import { isDurable, type KnownRecord, recordOf } from '../admin/durable-state.ts';
 import { placeOf } from '../admin/places.ts';

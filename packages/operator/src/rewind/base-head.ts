@@ -1,9 +1,9 @@
 // What the first bytes of an RDB base say about its data.
 
 import { BASE_FIELDS, beginsWithRdb } from '@slotmesh/aof';
+import { TIME_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { RdbError, RdbReader, SKIP_COLLECTIONS } from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
-import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 
 /** A shard with every slot in a range of its own has shorter fields. */
 export const HEAD_BYTES: number = 256 * 1024;

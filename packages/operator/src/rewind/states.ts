@@ -5,9 +5,10 @@
 
 import type { AofReader } from '@slotmesh/aof';
 import { isOpenAfter, parseSeal } from '@slotmesh/aof/internal';
+import { isReceiptNote, isTimeNote } from '@slotmesh/command-table/internal';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { latin1 } from '@slotmesh/resp';
-import { isReceiptNote, isTimeNote, isWord } from '@slotmesh/resp/internal';
+import { isWord } from '@slotmesh/resp/internal';
 import { parseImportRecord, parseNoteSlots, rewindOf } from '@slotmesh/slot-migration/internal';
 import { type BaseHead, IMPORT_FIELD } from './base-head.ts';
 

@@ -1,9 +1,9 @@
 // Hot path: per command. Decides what happens to each command of one client.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { isUpstashName } from '@slotmesh/command-table/internal';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isUpstashName } from '@slotmesh/resp/internal';
 import { ASK_SERVER, crossSlotError, NO_KEYS, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
 import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
 import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';

@@ -6,6 +6,7 @@
 // But many clients write a whole pipeline before they read a reply, and would wait for ever. So when a client reads nothing, its input
 // is read on into a backlog.
 
+import { isUpstashName } from '@slotmesh/command-table/internal';
 import { isOverBudget } from '@slotmesh/machine/internal';
 import {
   type Arguments,
@@ -14,7 +15,6 @@ import {
   ProtocolError,
   UNAUTHENTICATED_COMMAND_LIMITS,
 } from '@slotmesh/resp';
-import { isUpstashName } from '@slotmesh/resp/internal';
 import type { ReplyPlace } from '@slotmesh/router';
 import type { ReplyMode } from '../commands/rule.ts';
 import { OWN_ACCESS } from '../nodes/accesses.ts';

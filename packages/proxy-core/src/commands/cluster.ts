@@ -1,7 +1,7 @@
 // CLUSTER: cluster clients see one node that owns every slot. So they send everything to the proxy.
 
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { ReplyWriter } from '@slotmesh/resp';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { integerAt } from '../protocol/arguments.ts';
 import type { Client, CommandRule, CommandRules } from './rule.ts';
 

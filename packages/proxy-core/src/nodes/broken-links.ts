@@ -2,8 +2,8 @@
 // run. They are then answered from the receipts, or sent again.
 
 import { CommandFlag } from '@slotmesh/command-table';
+import { RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
 import { encodeCommand } from '@slotmesh/resp';
-import { RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
 import type { RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
 import { decodeReply } from '../protocol/merge-replies.ts';

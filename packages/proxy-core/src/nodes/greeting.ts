@@ -1,7 +1,7 @@
 // What the proxy sends first on each connection to a node.
 
+import { UPSTASH_NAME_ENDING } from '@slotmesh/command-table/internal';
 import { encodeCommands, loginCommands } from '@slotmesh/resp';
-import { UPSTASH_NAME_ENDING } from '@slotmesh/resp/internal';
 
 /** How the proxy logs in to the nodes, as itself or for a client. */
 export interface Login {

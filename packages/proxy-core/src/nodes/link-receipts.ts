@@ -4,8 +4,8 @@
 // has refused a write for lack of receipts.
 
 import { CommandFlag } from '@slotmesh/command-table';
+import { RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
 import { encodeCommand, latin1 } from '@slotmesh/resp';
-import { RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
 import type { RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
 import { startsWith } from '../runtime/bytes.ts';

@@ -1,7 +1,7 @@
 // Serves clients: gives each a session, and sends their commands to the cluster.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import { MemoryBudget, type Random, seededRandom } from '@slotmesh/machine';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { ReplyWriter } from '@slotmesh/resp';
 import { refuseClient } from '../clients/refuse-client.ts';
 import { RequestMemory } from '../clients/request-window.ts';

@@ -1,14 +1,8 @@
 // Hot path: per command of the stream. Which commands are writes. An unknown one is, so a mistake costs a needless file and no data.
 
+import { isReceiptNote, isTimeNote } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
-import {
-  foldedNameOf,
-  fourBytesAt,
-  isReceiptNote,
-  isTimeNote,
-  isWord,
-  latin1Bytes,
-} from '@slotmesh/resp/internal';
+import { foldedNameOf, fourBytesAt, isWord, latin1Bytes } from '@slotmesh/resp/internal';
 
 const PING = fourBytesAt(latin1Bytes('ping'), 0);
 const EXEC = fourBytesAt(latin1Bytes('exec'), 0);

@@ -1,7 +1,7 @@
 // The replication machine, with the shorter handshake of fbea207.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import type { EffectSink, Millis } from '@slotmesh/machine';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { ReplicationEffect, ReplicationInput, ReplicationOptions } from '../contract.ts';
 import { DEFAULT_REPLICATION_OPTIONS } from '../limits.ts';
 import { Replication, type ReplicationParts } from '../replication.ts';

@@ -22,7 +22,7 @@
 // Inputs are methods and effects are calls, because objects for them would be allocated for each command.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { concatBytes } from '@slotmesh/resp/internal';
 import { ReplyMerger } from '../commands/reply-merger.ts';

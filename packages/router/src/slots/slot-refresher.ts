@@ -6,7 +6,6 @@
 //   cannot undo a failover.
 // - Refreshes that follow each other have growing distances, so a cluster in trouble is not flooded with questions.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
 import {
   type EffectSink,
   type Millis,
@@ -14,6 +13,7 @@ import {
   type StateMachine,
   unreachable,
 } from '@slotmesh/machine';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { Reply } from '@slotmesh/resp';
 import { checkNumber, RouterError } from '../errors.ts';
 import type { ClusterNode } from './cluster-node.ts';

@@ -1,7 +1,7 @@
 // The directives that the cluster's rules follow, in the terms of the rules.
 
 import type { ClusterOptions, ElectionStrategy } from '@slotmesh/cluster-core';
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import type { Config } from '../config/config.ts';
 import { announcedPorts, firstPort } from '../security/node-ports.ts';
 

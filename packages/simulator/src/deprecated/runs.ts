@@ -1,6 +1,6 @@
 // Runs that write a trace and whose worlds have their older members, and results that name their seed.
 
-import { readOptions } from '@slotmesh/crc16-slots/internal';
+import { readOptions } from '@slotmesh/machine/internal';
 import { logEvents } from '../event-log.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import { OPTION_RULES, type SimulationOptions } from '../options.ts';

@@ -69,7 +69,7 @@ export interface World {
 /** The file in which a node keeps its table of the cluster. */
 export const NODES_FILE = 'nodes.conf';
 
-export { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
+export { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 
 /** An address in the simulated network. */
 export interface Place {

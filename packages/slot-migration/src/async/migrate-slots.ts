@@ -1,7 +1,7 @@
 // The coordinator's rules as one awaited call. Only this folder has promises, timers and a clock.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { gatherSlots } from '../coordinator/gather-slots.ts';
 import type { CoordinatorOptions } from '../coordinator/limits.ts';
 import type { MigrationProgress } from '../coordinator/progress.ts';

@@ -1,7 +1,7 @@
 // What the source's side of an atomic slot migration (slot-export.ts) needs of its server.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 
 /** The words of Valkey 9. The last three are final. */
 export type SlotExportState =

@@ -1,6 +1,6 @@
 // The options of a coordinator, checked and with their defaults.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { checkAmount, PlanError, shown } from '../plan/errors.ts';
 import type { MigrationProgress } from './progress.ts';
 import type { NodeAddress } from './task.ts';

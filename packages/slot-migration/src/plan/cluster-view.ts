@@ -1,8 +1,8 @@
 // What one node says about its cluster. Reads the reply to CLUSTER NODES of Redis from 3.0 on and of Valkey.
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
-import { withoutGarbledHosts } from '@slotmesh/crc16-slots/internal';
 import { textOf } from '@slotmesh/resp/internal';
+import { withoutGarbledHosts } from '@slotmesh/topology/internal';
 import { PlanError } from './errors.ts';
 
 /** A node in the table of another node, or in its own. */

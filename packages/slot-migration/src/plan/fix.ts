@@ -4,7 +4,7 @@
 // have keys or the slot does not answer, the slot is reported and not repaired.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import { option } from '@slotmesh/crc16-slots/internal';
+import { option } from '@slotmesh/machine/internal';
 import type { ClusterView, KnownNode } from './cluster-view.ts';
 import { PlanError } from './errors.ts';
 import {

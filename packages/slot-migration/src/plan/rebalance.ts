@@ -1,7 +1,7 @@
 // Plans which slots move so that every primary has its share of the slots or of their load.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import { option } from '@slotmesh/crc16-slots/internal';
+import { option } from '@slotmesh/machine/internal';
 import { type Balance, type Distribution, measure, targetsOf } from './balance.ts';
 import { checkAmount, PlanError } from './errors.ts';
 import { searchFewSlots } from './few-slots.ts';

@@ -2,7 +2,7 @@
 // CLUSTER NODES and redirections have to agree. The rules are those of
 // `cluster-preferred-endpoint-type` in Redis 7.0.
 
-import { type OptionRules, option, readOptions } from '@slotmesh/crc16-slots/internal';
+import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import type { NodeAddress, NodeIndex } from '../node.ts';
 import type { Topology } from '../topology.ts';
 

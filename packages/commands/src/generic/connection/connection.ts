@@ -1,8 +1,8 @@
 // What concerns the connection itself: HELLO, AUTH, PING, ECHO, SELECT, QUIT, RESET.
 
 import { DEFAULT_USER } from '@slotmesh/acl';
+import { isReceiptNote, isTimeNote, isUpstashName } from '@slotmesh/command-table/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isReceiptNote, isTimeNote, isUpstashName } from '@slotmesh/resp/internal';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.ts';
 import { SYNTAX_ERROR, WRONG_PASS } from '../../data/errors.ts';

@@ -1,9 +1,9 @@
 // CLUSTER's orders. Arguments are read here; what an order means, and whether it may be carried out, is cluster-core's.
 
 import type { FailoverMode, OperatorCommand } from '@slotmesh/cluster-core';
-import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { StatusBit } from '@slotmesh/topology';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { slotAt } from '../../data/argument-readers.ts';
 import { CLUSTER_DISABLED, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';

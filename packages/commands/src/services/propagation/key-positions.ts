@@ -11,8 +11,8 @@ import {
   FoundKeys,
   findKeys,
 } from '@slotmesh/command-table';
+import { isReceiptNote, isTimeNote } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
-import { isReceiptNote, isTimeNote } from '@slotmesh/resp/internal';
 
 /** With a hundred writes per fsync, one read in 160 waits for a key that it does not read. */
 const BUCKET_BITS = 14;

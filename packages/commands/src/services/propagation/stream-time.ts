@@ -1,9 +1,9 @@
 // Hot path (per unit) in a cluster that keeps a history. The primary writes the time into its stream, before the first write of each
 // millisecond. So all copies of a shard have the same times, however late they got the writes. docs/internals/rewind.md has the format.
 
+import { TIME_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
-import { TIME_NOTE_HEAD } from '@slotmesh/resp/internal';
 import { formatNoteSlots } from '@slotmesh/slot-migration/internal';
 import { latin1Of } from '../../bytes/bytes.ts';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';

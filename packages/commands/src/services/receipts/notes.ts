@@ -8,8 +8,8 @@
 //   end             nothing
 
 import { writeBytes } from '@slotmesh/arena';
+import { RECEIPT_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { type Arguments, writeLatin1 } from '@slotmesh/resp';
-import { RECEIPT_NOTE_HEAD } from '@slotmesh/resp/internal';
 
 /** A `message` note comes with a unit that has only published. Like that unit, it reaches no file. */
 export const NoteKind = { open: 0x6f, write: 0x77, message: 0x6d, end: 0x65 } as const;

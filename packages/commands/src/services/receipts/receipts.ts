@@ -5,10 +5,11 @@
 // here after a successor has told the proxy that it has not run.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { InfoField } from '@slotmesh/metrics';
 import { type Arguments, latin1 } from '@slotmesh/resp';
-import { isWord, RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/resp/internal';
+import { isWord } from '@slotmesh/resp/internal';
 import { integerOf, latin1Of } from '../../bytes/bytes.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { ReceiptState } from '../../sessions/receipt-state.ts';

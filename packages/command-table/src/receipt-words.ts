@@ -1,8 +1,7 @@
 // The words by which proxies, nodes, the replication stream and files recognize receipts. docs/internals/receipts.md has the protocol.
 
-import type { Arguments } from './command-decoder.ts';
-import { latin1Bytes } from './latin1.ts';
-import { foldedNameOf, fourBytesAt } from './words.ts';
+import type { Arguments } from '@slotmesh/resp';
+import { foldedNameOf, fourBytesAt, latin1Bytes } from '@slotmesh/resp/internal';
 
 /** The command with which a proxy asks for receipts. It is in no command table, so it needs no permission. */
 export const RECEIPTS_COMMAND = 'SLOTMESH.RECEIPTS';

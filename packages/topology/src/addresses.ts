@@ -1,16 +1,7 @@
-// Conventions that nodes and their tools have to agree on. They are here because every one of them depends on this package.
-
-import { SLOT_COUNT } from './key-slot.ts';
-import type { SlotRange } from './slot-set.ts';
+// What nodes and their tools have to know about the addresses of members.
 
 /** The port of the cluster bus is this far above the port for clients, unless another is given. */
 export const BUS_PORT_OFFSET = 10_000;
-
-/** The slots of primary `index` of `count` in a new cluster: as even as can be, in order. */
-export function slotShare(index: number, count: number): SlotRange {
-  const start = Math.round((index * SLOT_COUNT) / count);
-  return { start, end: Math.round(((index + 1) * SLOT_COUNT) / count) - 1 };
-}
 
 /**
  * Valkey 9.1 takes the internal secret that Redis 8 sends on the bus for that node's IP address, and prints it with whatever

@@ -33,8 +33,3 @@ export function withoutPasswordsOf(words: readonly string[], message: string): s
   }
   return shown;
 }
-
-/** A server that does not know AUTH or HELLO quotes their arguments in its error. */
-export function withoutArguments(error: string): string {
-  return error.replace(/, with args beginning.*/s, '');
-}

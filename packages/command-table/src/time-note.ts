@@ -1,8 +1,7 @@
 // The note by which a primary writes the time into its replication stream. docs/internals/rewind.md has the format.
 
-import type { Arguments } from './command-decoder.ts';
-import { latin1Bytes } from './latin1.ts';
-import { foldedNameOf, fourBytesAt } from './words.ts';
+import type { Arguments } from '@slotmesh/resp';
+import { foldedNameOf, fourBytesAt, latin1Bytes } from '@slotmesh/resp/internal';
 
 /** The message of its ECHO begins with this word and a space. An RDB file has the last note in a field of this name. */
 export const TIME_NOTE_HEAD = 'slotmesh-at';

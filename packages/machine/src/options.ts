@@ -3,8 +3,6 @@
 // A value with only one meaning is accepted, such as the text `5000` of an environment variable. Unknown names are ignored, because
 // programs pass one object to several packages.
 
-import { wrongType } from './argument-types.ts';
-
 /** Returns the value to use, or undefined for the default. @throws TypeError */
 export type OptionRule = (value: unknown, name: string) => unknown;
 
@@ -43,6 +41,11 @@ function matching(expected: string, isRight: (value: unknown) => boolean): Optio
     // The message leaves out the value, which may be a password.
     throw new TypeError(`${name} must be ${expected}`);
   };
+}
+
+function wrongType(what: string, expected: string, value: unknown): TypeError {
+  const given = Array.isArray(value) ? 'an array' : typeof value;
+  return new TypeError(`${what} must be ${expected}, not ${given}`);
 }
 
 function numberOf(value: unknown): number {

@@ -1,5 +1,4 @@
 // Which nodes can be lost together. Servers place keepers by this rule, and the cluster tool places replicas and checks both.
-// It is here because both depend on this package.
 
 /** Where a node runs. An empty name is not known, and equals no other. */
 export interface Place {
