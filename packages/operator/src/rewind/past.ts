@@ -125,7 +125,7 @@ export function* compare(
   shards: readonly Shard[],
   parts: readonly PastPart[],
   { match, missingOnly }: Scope,
-  namesBytesMax = Number.POSITIVE_INFINITY,
+  namesBytesMax: number = Number.POSITIVE_INFINITY,
 ): Task<Difference> {
   const holdName = nameKeeper(namesBytesMax);
   const side: Side = { channel: target.channel, owners: shards, greeting: TARGET_GREETING };
