@@ -3,17 +3,6 @@
  * news. The caller completes the durable saves of a batch before its first send. With `savesInBackground` it sends at once,
  * tells the machine with `saving` and `saved` what is on disk, and holds back only votes and vote requests.
  *
- * | folder of `src` | contents |
- * |---|---|
- * | `messages/` | headers, PING, PONG and MEET, the gossip section, ping extensions, PUBLISH |
- * | `membership/` | handshakes, roles, and the ban of forgotten nodes |
- * | `slots/` | slot claims and config epochs |
- * | `lease/` | which answers extend a primary's write lease |
- * | `links/` | the connections, and the proof that a link belongs to a member |
- * | `bus/` | `ClusterBus`, which puts the links on a host's connections |
- * | `addresses/` | where nodes listen, and when they have moved |
- * | `duplicate-id/` | two processes with the same node id |
- *
  * ## Differences from Redis 7.0
  *
  * The wire format is the same. The file of each rule explains the race that it prevents.
