@@ -48,6 +48,19 @@ describe('a late member', () => {
     expect(a.sent('propose')).toMatchObject([{ to: 'b' }, { to: 'c' }]);
   });
 
+  it('is dropped before the keepers change, if it is lost and another member is only slow', () => {
+    const a = leader({ facts: { reachableNodes: () => ['b', 'd'] }, replicasMin: 1 });
+    a.write(9);
+    a.wait(OPTIONS.memberTimeoutMs + 100, () => a.answer('b'));
+    a.facts.isGone = (node) => node === 'c';
+    a.lose('c');
+    a.wait(100, () => a.answer('b'));
+    expect(a.machine.proposal).toBeNull();
+    a.ack('b', 9);
+    a.wait(100, () => a.answer('b'));
+    expect([proposed(a), a.machine.proposal?.keepers]).toEqual(['ab', [...'abc']]);
+  });
+
   it('stays if the minimum of replicas needs it', () => {
     const a = leader({ replicasMin: 2 });
     a.lose('c');

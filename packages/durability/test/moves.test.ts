@@ -111,6 +111,27 @@ describe('the target', () => {
     expect(proposed(a)).toEqual({ slots: '10-19', slotEpoch: 1, move: null });
   });
 
+  it('turns the mode off only when the source has dropped the given slots', () => {
+    const taken = recordOf({ ...TARGET, slots: SlotSet.parse('5-19'), slotEpoch: 1 });
+    const a = leader({ records: [taken, source({ move })] });
+    a.machine.end();
+    a.settle();
+    expect(a.machine.proposal).toBeNull();
+    a.learn(source({ version: 1, slots: SlotSet.parse('0-4'), slotEpoch: 2 }));
+    expect(a.machine.proposal?.phase).toBe('off');
+  });
+
+  it('turns the mode off only when it owns the slots of its record in gossip too', () => {
+    const a = target();
+    a.facts.slots = () => SlotSet.parse('15-19');
+    a.machine.end();
+    a.settle();
+    expect(a.machine.proposal).toBeNull();
+    a.facts.slots = () => TARGET.slots;
+    a.settle();
+    expect(a.machine.proposal?.phase).toBe('off');
+  });
+
   it('adopts only slots of no shard', () => {
     const a = target();
     a.machine.moves!.adopt(SlotSet.parse('9 20'));

@@ -69,6 +69,14 @@ describe('remove-node', () => {
     expectRefusal(site, removal(site, 4), /the shard of 10.0.0.4:6379 has too few/);
   });
 
+  it('refuses any node while no node of a durable shard answers, because it may be a keeper', () => {
+    const site = Site.durable(3, 1, { 'cluster-node-timeout': '15000' });
+    expect(site.call(0, 'INFO', 'slotmesh')).toMatch(new RegExp(`keepers:.*${site.id(4)}`));
+    site.kill(0, 3);
+    site.seed = 1;
+    expectRefusal(site, removal(site, 4), /no node of the shard of 10.0.0.1:6379 answers/);
+  });
+
   it('refuses a keeper that only the tool cannot reach', () => {
     const site = Site.durable(1, 2);
     site.kill(2);

@@ -55,6 +55,17 @@ describe('Outbox', () => {
     expect(done).toEqual(['pong', 'ping', 'failoverAuthAck', 'failoverAuthRequest']);
   });
 
+  it('drops a waiting request for votes with its link, because a reset erases its epoch', () => {
+    const { box, done, flush } = outbox();
+    flush(persist, send('failoverAuthRequest'));
+    flush(disconnect(4));
+    box.saved(1);
+    flush(persist, send('failoverAuthRequest'));
+    flush(disconnect(2), persist);
+    box.saved(3);
+    expect(done).toEqual(['disconnect 4', 'failoverAuthRequest', 'disconnect 2']);
+  });
+
   it('never sends a vote whose save failed, or that was given while saving fails', () => {
     const { box, done, saves, flush } = outbox();
     flush(persist, send('failoverAuthAck'));
