@@ -106,6 +106,42 @@ describe('the target', () => {
     expect(proposed(a)).toMatchObject({ slots: '10-19', move: null });
   });
 
+  it.each([
+    ['all its slots', '0-9', { slots: '10-19', slotEpoch: 2, move: null }],
+    ['only some of its slots', '1-9', null],
+  ])('drops the note only if a third shard leaves the source no slot: %s', (_, taken, change) => {
+    const a = target({ move });
+    a.learn(recordOf({ ...ELSEWHERE, shard: 'u', slots: SlotSet.parse(taken), slotEpoch: 1 }));
+    expect(proposed(a)).toEqual(change);
+  });
+
+  describe('that has taken the slots turns the mode off only', () => {
+    const TAKEN = { slots: SlotSet.parse('5-19'), slotEpoch: 1 };
+    const DROPPED = { slots: SlotSet.parse('0-4'), slotEpoch: 2, version: 2 };
+
+    function turningOff(ofSource: RecordParts, inGossip: string): Driver {
+      const a = leader({ records: [recordOf({ ...TARGET, ...TAKEN }), source(ofSource)] });
+      a.facts.slots = () => SlotSet.parse(inGossip);
+      a.machine.end();
+      a.settle();
+      expect(a.machine.proposal).toBeNull();
+      return a;
+    }
+
+    it('when the source has dropped them', () => {
+      const a = turningOff({ move }, '5-19');
+      a.learn(source(DROPPED));
+      expect(a.machine.proposal?.phase).toBe('off');
+    });
+
+    it('when gossip names it as their owner', () => {
+      const a = turningOff(DROPPED, '10-19');
+      a.facts.slots = () => TAKEN.slots;
+      a.settle();
+      expect(a.machine.proposal?.phase).toBe('off');
+    });
+  });
+
   it('does not take given slots after it has accepted a loss', () => {
     const a = leader({ records: [recordOf({ ...TARGET, move, generation: 2 }), source({ move })] });
     expect(proposed(a)).toEqual({ slots: '10-19', slotEpoch: 1, move: null });

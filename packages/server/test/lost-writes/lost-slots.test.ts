@@ -1,6 +1,6 @@
 import { keySlot } from '@slotmesh/crc16-slots';
 import { RdbReader } from '@slotmesh/rdb';
-import { latin1 } from '@slotmesh/resp';
+import { encodeCommand, latin1 } from '@slotmesh/resp';
 import { describe, expect, test } from 'vitest';
 import { ALWAYS, DurableCluster, P, R1 } from '../support/durable-cluster.ts';
 
@@ -195,3 +195,44 @@ test.each([false, true])(
     ]);
   },
 );
+
+test('a forced failover saves, and does not serve, what was migrating to the former shard', () => {
+  const shards = new Shards();
+  const moved = RIVAL + 3;
+  expect(shards.ask(P, 'DEBUG SLOTMIGRATION PREVENT-PAUSE 1')).toBe('OK');
+  shards.migrate(SLOT, SLOT);
+  shards.until(() => shards.holds(moved));
+  const source = shards.idOf(P);
+  shards.kill(P, R1);
+  expect(shards.ask(moved, `CLUSTER REPLICATE ${source}`)).toBe('OK');
+  expect(shards.ask(moved, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+  shards.advance(1000);
+  expect([shards.ask(moved, 'GET b'), shards.ask(moved, 'SET b 2')]).toEqual([null, 'OK']);
+  shards.advance(1000);
+  expect(shards.ask(moved, 'KEYS *')).toEqual(['b']);
+  expect(shards.saved).toEqual([`${moved}: b`]);
+});
+
+test('a primary saves its keys if it loses its slots and its record before it has led', () => {
+  const shards = new Shards(true, { ...ALWAYS, 'cluster-allow-replica-migration': 'no' });
+  shards.kill(P);
+  shards.successorOf(P);
+  shards.migrate(0, 5460, R1);
+  shards.until(() => shards.status(R1).mode === 'off');
+  shards.kill(R1);
+  shards.start(P);
+  shards.advance(5000);
+  expect(shards.ask(P, 'ROLE')).toContain('master');
+  expect([shards.holds(P), shards.saved]).toEqual([false, ['0: b,f']]);
+});
+
+test('a durable leader ends an inherited migration of which it owns the first slots', () => {
+  const shards = new Shards(true);
+  const begin = `CLUSTER SYNCSLOTS ESTABLISH SOURCE s NAME n SLOTSRANGE ${SLOT} 6000`;
+  shards.nodes[P].server.replication.machine.append(0, encodeCommand(begin.split(' ')));
+  expect(shards.ask(P, 'SET b 2')).toBe('OK');
+  expect(shards.ask(R1, 'KEYS *')).toEqual(['f']);
+  shards.kill(P);
+  shards.successorOf(P);
+  expect(shards.ask(R1, 'KEYS b')).toEqual(['b']);
+});
