@@ -4,7 +4,7 @@ import { countUp } from './collections.ts';
 import { formCluster, makeReplicas, meetAll } from './forming.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { orphan, replicationGap } from './invariants/data.ts';
-import { InvariantError, type Monitor, type Verdict } from './invariants/invariant.ts';
+import { firstFault, InvariantError, type Monitor, type Verdict } from './invariants/invariant.ts';
 import {
   convergenceBoundMs,
   formationBoundMs,
@@ -27,6 +27,7 @@ import {
   type Wait,
 } from './liveness/drill.ts';
 import { ordealOf } from './liveness/ordeals.ts';
+import { pendingWork } from './liveness/pending-work.ts';
 import { disagreement } from './liveness/quiescence.ts';
 import { changed, hasNothing, hasOrphanedKeys, stateOf, unsavedTable } from './liveness/restart.ts';
 import { meetCommand, order } from './operators/operator.ts';
@@ -215,6 +216,16 @@ export class Phases {
     return true;
   }
 
+  /** Waits until no election, load or move is pending. Returns whether one was. */
+  *beforeDrill(rule = 'L1'): Story<boolean> {
+    const { nodes, options } = this.world;
+    const hasMoved = yield* this.migrations();
+    const ask = (): Verdict => firstFault(nodes, pendingWork);
+    if (ask() === null) return hasMoved;
+    yield { rule, withinMs: convergenceBoundMs(options) + replicationBoundMs(options), ask };
+    return true;
+  }
+
   /** Q5 and Q6: the replicas have found their primaries, and have their data. */
   *#replicas(): Story {
     const { world } = this;
@@ -242,6 +253,7 @@ export class Phases {
   *drill(): Story {
     const { world } = this;
     const { options } = world;
+    yield* this.beforeDrill();
     const dice = world.dice('drill');
     const isServed = world.nodes[0].topology.clusterState === 'ok';
     const killed = isServed && dice.chance(0.5) ? victims(world, dice) : [];
@@ -273,6 +285,7 @@ export class Phases {
   /** L8: an ordeal, in half of the runs with replicas. */
   *endure(): Story {
     const { world } = this;
+    yield* this.beforeDrill();
     const dice = world.dice('ordeal');
     const ordeal = ordealOf(world, dice);
     if (ordeal === null) return;

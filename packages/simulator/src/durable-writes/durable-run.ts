@@ -59,8 +59,6 @@ const PATIENCE_MS = 20_000;
 const SCRIPT_GAP_MS = 200;
 /** A leader spreads its keepers at its next beat after a machine has returned. */
 const SPREAD_MS = 500;
-/** Longer than the resignation of a primary counts. */
-const ELECTION_MS = 1000;
 /** A write is tried this long before its limit. The regular attempts are too far apart for a short limit. */
 const LAST_ATTEMPT_MS = 50;
 
@@ -333,26 +331,21 @@ export class DurableRun {
     const rest = this.#eventually('N4', () => {
       adopt(world, healedMs);
       this.#insist(healedMs);
-      const verdict = disagreement(world) ?? this.#slowScript() ?? this.#missingBase();
+      const verdict = disagreement(world) ?? this.#slowScript();
       closeSlots(world, verdict);
       return (
         verdict ??
         (turnOn(world) ? (this.#outsider() ?? lostKeeper(world, slot)) : 'the mode does not start')
       );
     });
-    yield rest;
-    if (yield* phases.migrations()) yield rest;
+    const settle = function* (): Story {
+      do yield rest;
+      while (yield* phases.beforeDrill('N4'));
+    };
+    yield* settle();
     if (world.options.machines) {
       yield slowest(world.options, SPREAD_MS);
-      yield rest;
-    }
-    // An election that an earlier fault has begun may still succeed.
-    const isDeciding = world
-      .liveNodes()
-      .some((node) => !isPrimary(node) && machineOf(node).needsTicks);
-    if (isDeciding) {
-      yield ELECTION_MS;
-      yield rest;
+      yield* settle();
     }
     const primary = primaryOf(world, slot) as SimNode;
     const replicas = replicasOf(world, primary);
@@ -378,14 +371,6 @@ export class DurableRun {
       ({ server, workEndMs }) => server.processor.isBusy || nowMs - workEndMs < SCRIPT_GAP_MS,
     );
     return node === undefined ? null : `node ${node.index} runs slow scripts`;
-  }
-
-  /** After a disk has failed, a node pauses before it writes its append-only file anew. It is not promoted until then. */
-  #missingBase(): Verdict {
-    const node = (this.#world.nodes as SimulatedNode[]).find(
-      ({ server }) => server.cluster?.isLoading,
-    );
-    return node === undefined ? null : `the data or the files of node ${node.index} are incomplete`;
   }
 
   /** A replica of a durable shard that is no member, or a record that is still changing. */

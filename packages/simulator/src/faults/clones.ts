@@ -59,7 +59,7 @@ export const CLONES: Fault = fault({
 export function* startClones(phases: Phases, slot: number): Story {
   const world = phases.world as ClusterWorld;
   if (!world.options.faults.some(({ name }) => name === CLONES.name)) return;
-  yield* phases.migrations();
+  yield* phases.beforeDrill();
   const drill = new CloneDrill(world, slot);
   if (drill.shard.length < 2) return;
   phases.enter('drilling');

@@ -110,7 +110,7 @@ const OLDER_RDB_FILES = ['gets older data', 'gets much older data', 'gets a shor
 export function* damageVolume(phases: Phases, slot: number): Story {
   const world = phases.world as ClusterWorld;
   if (!world.options.faults.some(({ name }) => name === VOLUME.name)) return;
-  yield* phases.migrations();
+  yield* phases.beforeDrill();
   const primary = world.nodes.find((node) => node.isServing && owns(node, slot));
   const replicas = world.nodes.filter((node) => idOfPrimary(node) === primary?.id);
   if (primary === undefined || replicas.length === 0) return;

@@ -12,6 +12,7 @@ import { gapToShape } from '../join-runs/rules.ts';
 import { Supervisor } from '../join-runs/supervisor.ts';
 import { textOf } from '../judge/replies.ts';
 import type { Wait } from '../liveness/drill.ts';
+import { pendingWork } from '../liveness/pending-work.ts';
 import type { Story } from '../story.ts';
 import { isPrimary, isVoter } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
@@ -69,7 +70,7 @@ export class Scene {
       if (loading) return `${loading.index} is loading`;
       return (
         this.supervisor.supervise() ??
-        firstFault(this.pods.active, pendingWork) ??
+        firstFault(this.pods.active, (node) => pendingWork(node) ?? gapInShard(node)) ??
         gapToShape(this.world)
       );
     });
@@ -107,16 +108,15 @@ export class Scene {
   }
 }
 
-function pendingWork(node: SimulatedNode): Verdict {
-  const { index, topology, server } = node;
-  if (!node.isServing || server.cluster?.isLoading)
-    return `the data or the files of ${index} are incomplete`;
-  if (node.movingSlots.count > 0) return `${index} is moving slots`;
+/** What keeps a node from being a full member of a durable shard. */
+function gapInShard(node: SimulatedNode): Verdict {
+  const { index, topology } = node;
+  if (!node.isServing) return `${index} does not serve`;
   if ([...topology.nodes()].some((row) => topology.isPfail(row) || topology.isFail(row)))
     return `${index} misses a node`;
-  const { role, proposal, record, needsTicks } = machineOf(node);
+  const { role, proposal, record } = machineOf(node);
   if (!isPrimary(node)) {
-    const isInStep = role === 'member' && node.replication.isLinkUp && !needsTicks;
+    const isInStep = role === 'member' && node.replication.isLinkUp;
     return isInStep ? null : `${index} (${role}) is not in step`;
   }
   if (!isVoter(node)) return null;
