@@ -10,7 +10,6 @@ import { textOf } from '../judge/replies.ts';
 import { replicationBoundMs } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
 import { changed } from '../liveness/restart.ts';
-import { owns } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import { CONFIG_FILE, firstConfigFile, syncsDefinitions } from '../world/directives.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
@@ -63,21 +62,10 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     yield untilAll((one) => one.isUp && one.server.state !== 'running' && 'does not load its data');
     if (!node.isUp) throw new InvariantError('Q9', node.index, 'does not start from its own files');
     const nowMs = Math.max(before.clocks.wallMs(), node.server.clocks.wallMs());
-    const compare = (skips?: (slot: number) => boolean): Verdict =>
-      changed(factsOf(before, nowMs, skips), factsOf(node.server, nowMs, skips));
     // A cache must start without any key.
-    let fault = options.cache
-      ? changed(
-          factsOf(before, nowMs, () => true),
-          factsOf(node.server, nowMs),
-        )
-      : compare();
+    let fault = changed(factsOf(before, nowMs, options.cache), factsOf(node.server, nowMs));
     const former = !options.cache && before.replication.role === 'replica' && asPrimary.get(node);
     if (fault !== null && former) fault = changed(former[0], factsOf(node.server, former[1]));
-    if (fault !== null && options.durable && !options.cache && isSource(node)) {
-      fault =
-        compare((slot) => !owns(node, slot)) ?? world.history.tally.excuse('Q9', 'stray-keys');
-    }
     if (fault !== null) throw new InvariantError('Q9', node.index, `was restarted, and ${fault}`);
     node.stop('killed', dice);
   }
@@ -90,7 +78,7 @@ const isSource = ({ isUp, server }: SimulatedNode): boolean =>
 function factsOf(
   { config, processor, keyspace }: Server,
   nowMs: number,
-  skips?: (slot: number) => boolean,
+  skipsKeys = false,
 ): string {
   const facts: unknown[] = [
     ...config.entries(),
@@ -100,14 +88,13 @@ function factsOf(
     // A cache has no data file. Its synchronized libraries return only when its shard serves.
     ...(config.isOn('slotmesh-disposable') ? [] : processor.libraryStore().list()),
   ];
-  for (const [database, keys] of keyspace.databases.entries()) {
+  for (const [database, keys] of skipsKeys ? [] : keyspace.databases.entries()) {
     const names: Uint8Array[] = [];
     let cursor = 0n;
     do cursor = keys.scan(cursor, 1000, -1, 0, (name) => names.push(name));
     while (cursor !== 0n);
     for (const name of names) {
       const slot = config.isOn('cluster-enabled') ? keySlot(name) : 0;
-      if (skips?.(slot)) continue;
       const state = stateOf({ keyspace, database, slot }, latin1(name), nowMs);
       if (liveValue(state, nowMs) !== '') facts.push([database, latin1(name), state]);
     }

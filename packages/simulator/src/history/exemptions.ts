@@ -37,7 +37,6 @@ export const EXCUSED_RULES = {
   'stale-owner': 'P10',
   'failing-disk': 'P6',
   'unsettled-replica': 'P8',
-  'stray-keys': 'Q9',
   'split-shard': 'N1',
   'unknown-mode': 'N1',
 } as const;
