@@ -32,3 +32,8 @@ export function isNoteOfSlots(args: Arguments): boolean {
   if (args.count < 2 || !isWord(args, 0, 'CLUSTER')) return false;
   return isWord(args, 1, 'SETSLOT') || isWord(args, 1, 'SYNCSLOTS');
 }
+
+/** Like {@link isWrite}, without the writes that hold no data: notes in an ECHO, and the cache of scripts. */
+export function changesData(args: Arguments): boolean {
+  return isWrite(args) && !isWord(args, 0, 'ECHO') && !isWord(args, 0, 'SCRIPT');
+}

@@ -19,6 +19,6 @@ export {
   stepStanding,
   yieldsToCopy,
 } from '../copies/standing.ts';
-export { isWrite } from '../copies/writes.ts';
+export { changesData, isNoteOfSlots, isWrite } from '../copies/writes.ts';
 export { announcedPosition } from '../handshake.ts';
 export { Replication } from '../replication.ts';

@@ -5,12 +5,13 @@
 // fork for every command, the result is exact. Otherwise there is no result.
 
 import { AofReader, parseSeal } from '@slotmesh/aof';
+import { changesData } from '@slotmesh/replication/internal';
 import { isWord } from '@slotmesh/resp/internal';
 import type { Config } from '../config/config.ts';
 import { Folder } from '../persistence/aof/folder.ts';
 import { nextChunk, type Steps } from '../persistence/aof/steps.ts';
 import type { FileReader, HostFiles } from '../runtime/host.ts';
-import { CommandFile, changesData, selectedBy } from './command-file.ts';
+import { CommandFile, selectedBy } from './command-file.ts';
 import type { Draft } from './draft.ts';
 import type { Loss } from './kept-files.ts';
 import { CANCELLED, type GivenUp, lineOf } from './sources.ts';

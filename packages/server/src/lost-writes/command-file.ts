@@ -5,7 +5,7 @@
 //   #AT:OFFSET            before each command or transaction: where its first write ends in the replication stream
 
 import type { AofReader } from '@slotmesh/aof';
-import { isWrite } from '@slotmesh/replication/internal';
+import { changesData } from '@slotmesh/replication/internal';
 import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
 import { concatBytes, isWord, latin1Bytes } from '@slotmesh/resp/internal';
 
@@ -13,11 +13,6 @@ import { concatBytes, isWord, latin1Bytes } from '@slotmesh/resp/internal';
 export interface HistoryEnd {
   readonly id: string;
   readonly endOffset: number;
-}
-
-/** Notes and the cache of scripts are no data. */
-export function changesData(command: Arguments): boolean {
-  return isWrite(command) && !isWord(command, 0, 'ECHO') && !isWord(command, 0, 'SCRIPT');
 }
 
 /** The database that a command selects; null if it is no SELECT. */

@@ -1,7 +1,8 @@
 // Finds out from its backlog whether a source has taken writes since an import has finished.
 
-import { ReplyDecoder } from '@slotmesh/resp';
-import { listOf, textOf } from '@slotmesh/resp/internal';
+import { changesData, isNoteOfSlots } from '@slotmesh/replication/internal';
+import { CommandDecoder } from '@slotmesh/resp';
+import { isWord } from '@slotmesh/resp/internal';
 import type { ImportPosition, ImportRecord } from '@slotmesh/slot-migration/internal';
 import { nameOf } from '../servers.ts';
 import { Condition, type Task } from '../tasks.ts';
@@ -9,19 +10,8 @@ import { READ_FENCE, showsFence } from './fence.ts';
 import { hasLayout, type Source, type SourcePrimary } from './source.ts';
 import { isInHistory, SourceLink } from './source-link.ts';
 
-const NO_WRITES = [
-  'PING',
-  'SELECT',
-  'MULTI',
-  'EXEC',
-  'PUBLISH',
-  'SPUBLISH',
-  'REPLCONF',
-  'ECHO',
-  'SCRIPT',
-];
 /** What a fenced server still sends: expiries, and the cached count of a HyperLogLog. */
-const BEHIND_FENCE = [...NO_WRITES, 'DEL', 'UNLINK', 'HDEL', 'PFCOUNT'];
+const BEHIND_FENCE = ['DEL', 'UNLINK', 'HDEL', 'PFCOUNT'];
 
 /** Null if the cluster has got all its data, and otherwise why that may not be so. */
 export function* laterWrites(
@@ -44,13 +34,14 @@ export function* laterWrites(
     ) {
       return `${name} no longer knows whether it has taken writes since`;
     }
-    if (!(yield* hasSentOnly(isFenced ? BEHIND_FENCE : NO_WRITES, source, primary, position))) {
+    if (!(yield* hasSentOnly(isFenced ? BEHIND_FENCE : [], source, primary, position))) {
       return `the data of ${name} have changed since`;
     }
   }
   return null;
 }
 
+/** Whether the source has moved no slot since `position`, and has sent no write but those in `names`. */
 function* hasSentOnly(
   names: readonly string[],
   { access }: Source,
@@ -61,14 +52,15 @@ function* hasSentOnly(
   if (end === position.offset) return true;
   const changed = new Condition();
   const link = new SourceLink(access, primary, () => changed.notify());
-  const decoder = new ReplyDecoder();
+  const decoder = new CommandDecoder();
   try {
     yield* link.synchronize([position]);
     if (link.snapshot !== null) return false;
     for (let { offset } = position; ; yield* changed.wait()) {
       for (const [, bytes] of link.stream.pieces(offset, link.stream.end)) decoder.push(bytes);
-      for (let command = decoder.next(); command !== undefined; command = decoder.next()) {
-        if (!names.includes(textOf(listOf(command)[0]).toUpperCase())) return false;
+      while (decoder.next()) {
+        const isChange = changesData(decoder) || isNoteOfSlots(decoder);
+        if (isChange && !names.some((name) => isWord(decoder, 0, name))) return false;
       }
       offset = link.stream.end;
       if (offset >= end) return true;
