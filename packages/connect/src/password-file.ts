@@ -1,8 +1,8 @@
 // A password in a file, as an editor, `echo` or a mounted secret has saved it.
 
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { decodeText } from '@slotmesh/conf-file';
-import { errorCode } from '@slotmesh/io';
+import { errorCode, readSmallFile } from '@slotmesh/io';
 import { OptionError } from './errors.ts';
 
 /** Far above any password. A wrong path may lead to a huge file, or to a device without an end. */
@@ -12,7 +12,11 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
   ['ENOENT', 'does not exist'],
   ['EACCES', 'is not readable for this user'],
   ['EISDIR', 'is a directory'],
+  ['EFBIG', 'is too large: it must hold the password alone'],
 ]);
+
+/** What each pipe, such as that of `<(command)`, has given. It can be read only once. */
+const ofPipes = new Map<string, string>();
 
 /**
  * The one line of a file in UTF-8 or UTF-16, without a BOM, line ends and blank lines. Spaces and quotes in that line are part of the password.
@@ -20,9 +24,10 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
  */
 export function readPasswordFile(path: string): string {
   const refusal = (problem: string) => new OptionError(`the password file ${path} ${problem}`);
-  let bytes: Uint8Array;
+  let text: string;
   try {
-    bytes = readStart(path, FILE_BYTES_MAX + 1);
+    text = ofPipes.get(path) ?? readPasswordText(path);
+    if (!ofPipes.has(path) && !statSync(path).isFile()) ofPipes.set(path, text);
   } catch (error) {
     // Unless it looks like a path, it may be the password itself.
     if (errorCode(error) === 'ENOENT' && !/^(\.{0,2}\/|\w:\\)/.test(path)) {
@@ -30,38 +35,20 @@ export function readPasswordFile(path: string): string {
     }
     throw refusal(CAUSES.get(errorCode(error)) ?? `cannot be read: ${errorCode(error)}`);
   }
-  if (bytes.length > FILE_BYTES_MAX) throw refusal('is too large: it must hold the password alone');
-  const text = decode(bytes);
-  if (text === null) throw refusal('is not text: save it as UTF-8');
-  const lines = text.split(/[\r\n]+/).filter((line) => line.trim() !== '');
+  const lines = passwordLines(text);
+  if (lines === null || text.includes('\0')) throw refusal('is not text: save it as UTF-8');
   if (lines.length === 0) throw refusal('is empty');
   if (lines.length > 1) throw refusal(`has ${lines.length} lines: it must hold the password alone`);
   return lines[0];
 }
 
-/** What each pipe has given. It can be read only once. */
-const ofPipes = new Map<string, Uint8Array>();
-
-/** Also reads pipes, such as that of `<(command)`. */
-function readStart(path: string, bytesMax: number): Uint8Array {
-  const known = ofPipes.get(path);
-  if (known !== undefined) return known;
-  const bytes = new Uint8Array(bytesMax);
-  const file = openSync(path, 'r');
-  try {
-    let length = 0;
-    for (let count = 1; count > 0 && length < bytesMax; length += count) {
-      count = readSync(file, bytes, length, bytesMax - length, null);
-    }
-    if (!fstatSync(file).isFile()) ofPipes.set(path, bytes.subarray(0, length));
-    return bytes.subarray(0, length);
-  } finally {
-    closeSync(file);
-  }
+/** Throws the error of the file system, or one with the code `EFBIG`. */
+export function readPasswordText(path: string): string {
+  return decodeText(readSmallFile(path, FILE_BYTES_MAX));
 }
 
-/** As a node reads its own password file. */
-function decode(bytes: Uint8Array): string | null {
-  const text = decodeText(bytes);
-  return /[\0\p{Cs}\ufffd]/u.test(text) ? null : text;
+/** The lines of a file or a variable that are not blank. Null if its bytes were not text. A variable may have the BOM of a file. */
+export function passwordLines(text: string): string[] | null {
+  if (/[\p{Cs}\ufffd]/u.test(text)) return null;
+  return text.split(/^\ufeff|[\r\n]+/).filter((line) => line.trim() !== '');
 }

@@ -1,3 +1,4 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { passwordLines, readPasswordText } from '../password-file.ts';
 export { withoutPasswordsOf } from '../passwords.ts';
