@@ -10,10 +10,9 @@ const root = fileURLToPath(new URL('.', import.meta.url));
 // Tests of one package run its neighbours from source, so no build comes before them.
 const resolve = {
   alias: [
-    { find: '@slotmesh/node', replacement: `${root}apps/node/src/index.ts` },
     {
-      find: /^@slotmesh\/cluster(\/internal)?$/,
-      replacement: `${root}apps/cluster/src$1/index.ts`,
+      find: /^@slotmesh\/(node|cluster)(\/internal)?$/,
+      replacement: `${root}apps/$1/src$2/index.ts`,
     },
     { find: '@slotmesh/proxy', replacement: `${root}apps/proxy/src/index.ts` },
     { find: '@slotmesh/dashboard', replacement: `${root}apps/dashboard/src/index.ts` },

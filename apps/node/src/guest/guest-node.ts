@@ -7,11 +7,11 @@ import { NodeTime } from '@slotmesh/io/internal';
 import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { useLatin1Codec } from '@slotmesh/resp';
 import { type Config, endsProcess, type HostFiles, type HostTime, Server } from '@slotmesh/server';
+import { markEmbeddedFolder } from '../folder-marks.ts';
 import { queued } from '../host/disk-queue.ts';
 import { NodeFiles } from '../host/files.ts';
 import { fastestLatin1 } from '../host/latin1.ts';
 import { compactIfGrown } from './compaction.ts';
-import { markEmbeddedFolder } from './embedded-folder.ts';
 import { GuestNetwork, LOOPBACK } from './guest-network.ts';
 import { guestProcess } from './guest-process.ts';
 

@@ -21,11 +21,10 @@ import {
 import { type CommandLine, parseCommandLine } from '../config/command-line.ts';
 import { Config } from '../config/config.ts';
 import { ConfigReadError, loadSources, readConfigFile } from '../config/config-file.ts';
-import { adoptEmbeddedFolder } from '../guest/embedded-folder.ts';
+import { adoptEmbeddedFolder, checkStoreFolder, markStoreFolder } from '../folder-marks.ts';
 import { restVariables } from '../host/rest-port.ts';
 import { Node } from '../node.ts';
 import { isDaemon, startDaemon } from './daemon.ts';
-import { checkStoreFolder, markStoreFolder } from './store-folder.ts';
 import { findSupervisor } from './supervisor.ts';
 import { VERSION } from './version.ts';
 

@@ -2,9 +2,9 @@
 
 import { MemoryFiles, newDisk } from '@slotmesh/memory-host';
 import { GuestNode } from '@slotmesh/node';
+import { checkBackup, markAsDatabase } from '@slotmesh/node/internal';
 import type { Config } from '@slotmesh/server';
 import type { DatabaseConnection } from './api.ts';
-import { checkBackup, markAsDatabase } from './backup-folder.ts';
 import { Caller } from './caller.ts';
 import { closedError } from './errors.ts';
 import type { CheckedOptions, Directives, Wishes } from './options.ts';
