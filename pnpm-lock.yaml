@@ -306,9 +306,6 @@ importers:
       '@slotmesh/rest':
         specifier: workspace:^
         version: link:../../packages/rest
-      '@slotmesh/router':
-        specifier: workspace:^
-        version: link:../../packages/router
       '@slotmesh/server':
         specifier: workspace:^
         version: link:../../packages/server
@@ -885,7 +882,11 @@ importers:
 
   packages/resp: {}
 
-  packages/rest: {}
+  packages/rest:
+    dependencies:
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
 
   packages/router:
     dependencies:

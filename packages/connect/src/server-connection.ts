@@ -3,15 +3,8 @@
 import type { ConnectionHandler, TlsClient } from '@slotmesh/io';
 import type { CloseReason } from '@slotmesh/io/internal';
 import { Connection } from '@slotmesh/io/internal';
-import {
-  type CommandArgument,
-  encodeCommands,
-  ProtocolError,
-  type Reply,
-  ReplyDecoder,
-  ReplyError,
-} from '@slotmesh/resp';
-import { withoutArguments } from '@slotmesh/resp/internal';
+import { type CommandArgument, encodeCommands, type Reply, ReplyError } from '@slotmesh/resp';
+import { RequestQueue, withoutArguments } from '@slotmesh/resp/internal';
 import type { Address } from './address.ts';
 import { ConnectionError, socketError } from './errors.ts';
 
@@ -41,7 +34,9 @@ export function openSocket(
  */
 export class ServerConnection {
   readonly #socket: Connection;
-  readonly #decoder = new ReplyDecoder();
+  readonly #queue: RequestQueue<ConnectionError> = new RequestQueue((problem) =>
+    this.#queue.fail(this.#fail(new ConnectionError('PROTOCOL', problem))),
+  );
   readonly #chunks: Uint8Array[] = [];
   /** The likely cause if the server says nothing, and closes the connection. Empty once it has answered. */
   #advice: string;
@@ -103,17 +98,12 @@ export class ServerConnection {
 
   /** The next reply or message. Those that arrived before a failure are still returned. */
   async receive(timeoutMs?: number): Promise<Reply> {
-    try {
-      for (;;) {
-        const reply = this.#decoder.next();
-        if (reply !== undefined) return reply;
-        this.#decoder.push(await this.receiveBytes(timeoutMs));
-      }
-    } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      const message = `not a reply of a Redis server: ${error.message}`;
-      throw this.#fail(new ConnectionError('PROTOCOL', message));
-    }
+    const results: (Reply | ConnectionError)[] = [];
+    this.#queue.expect(1, ([result]) => results.push(result));
+    this.#queue.receive();
+    while (results.length === 0) this.#queue.receive(await this.receiveBytes(timeoutMs));
+    if (results[0] instanceof ConnectionError) throw results[0];
+    return results[0];
   }
 
   /** The next bytes, for an answer that is not RESP, such as that to SYNC. Receive all earlier replies before you send that command. */

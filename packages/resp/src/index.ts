@@ -79,5 +79,6 @@ export { type Login, loginCommands } from './login.ts';
 export { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts';
 export { Push, type Reply, ReplyError, VerbatimText } from './reply.ts';
 export { ReplyDecoder, type ReplyDecoderOptions } from './reply-decoder.ts';
+export { ReplyScanner } from './reply-scanner.ts';
 export { ReplyWriter } from './reply-writer.ts';
 export type { DecodeText } from './text-reader.ts';

@@ -1,5 +1,6 @@
 // Hot path: per request. A connection to the server, with the replies to the current request.
 
+import { ReplyScanner } from '@slotmesh/resp';
 import type { RestBackend, RestPipe } from './contract.ts';
 import { REPLY_BYTES_MAX, Refusal } from './limits.ts';
 import { RespValues } from './resp-values.ts';
@@ -16,10 +17,9 @@ export class Link {
   readonly #pipe: RestPipe;
   /** The offsets of the complete replies that nobody has taken. */
   #complete: number[] = [];
-  /** The next reply: its start, how far it is scanned, and how many values it lacks. */
+  /** The offset of the next reply. */
   #start = 0;
-  #scanned = 0;
-  #missing = 1;
+  readonly #scanner = new ReplyScanner();
 
   constructor(backend: RestBackend, onEvent: () => void) {
     this.#pipe = backend.connect({
@@ -37,7 +37,6 @@ export class Link {
   /** Sends commands, and returns the offsets of at least `count` replies. Throws {@link failure}. */
   *exchange(commands: Uint8Array, count: number): Steps<number[]> {
     this.#start = this.replies.length;
-    this.#scanned = this.replies.length;
     if (this.failure !== null) throw this.failure;
     if (count > 0) this.#pipe.write(commands, this.isUnbegun);
     while (this.#complete.length < count) {
@@ -67,7 +66,6 @@ export class Link {
     const rest = replies.bytes.subarray(this.#start, replies.length);
     replies.clear();
     replies.append(rest);
-    this.#scanned -= this.#start;
     this.#start = 0;
   }
 
@@ -94,14 +92,20 @@ export class Link {
       );
       return;
     }
+    let at = replies.length;
     replies.append(bytes);
-    for (let end = replies.next(this.#scanned); end <= replies.length; end = replies.next(end)) {
-      this.#missing += replies.countAt(this.#scanned) - 1;
-      this.#scanned = end;
-      if (this.#missing > 0) continue;
-      this.#complete.push(this.#start);
-      this.#start = end;
-      this.#missing = 1;
+    try {
+      for (;;) {
+        at = this.#scanner.find(replies.bytes, at, replies.length);
+        if (at < 0) return;
+        this.#complete.push(this.#start);
+        this.#start = at;
+      }
+    } catch {
+      this.failure = new Refusal(
+        503,
+        'ERR the server does not speak RESP. The commands may have run',
+      );
     }
   }
 }

@@ -1,5 +1,6 @@
 // Hot path: per command. Commands or replies in RESP2, known by their offsets. They stay bytes, so a million elements take no heap.
 
+import { ReplyScanner } from '@slotmesh/resp';
 import { ByteWriter, utf8 } from './byte-writer.ts';
 
 export const ARRAY = 0x2a;
@@ -48,11 +49,9 @@ export class RespValues extends ByteWriter {
     return this.bytes[at] === ARRAY ? Math.max(0, this.sizeAt(at)) : 0;
   }
 
-  /** The offset after a value with all its elements. */
+  /** The offset after a complete value with all its elements. */
   endOf(start: number): number {
-    let at = start;
-    for (let left = 1; left > 0; at = this.next(at)) left += this.countAt(at) - 1;
-    return at;
+    return new ReplyScanner().find(this.bytes, start, this.length);
   }
 
   elementsAt(start: number, countMax: number = Number.POSITIVE_INFINITY): number[] {

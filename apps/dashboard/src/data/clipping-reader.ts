@@ -1,7 +1,7 @@
 // Reads replies of RESP2 in bounded memory. `ReplyDecoder` keeps a reply whole or fails, but a page wants the beginning of a value of 100 MB.
 
 import { ConnectionError } from '@slotmesh/connect';
-import { DEFAULT_REPLY_LIMITS, ReplyError } from '@slotmesh/resp';
+import { DEFAULT_REPLY_LIMITS, ReplyError, ReplyScanner } from '@slotmesh/resp';
 import type { Excerpt } from './messages.ts';
 
 /** A string is a status. An array that was cut ends with one, which says how much is missing. */
@@ -16,6 +16,7 @@ export interface ClipLimits {
 
 /** What an element costs beside its bytes. */
 const ELEMENT_BYTES = 200;
+const DOLLAR = 0x24;
 const { lineBytesMax, depthMax } = DEFAULT_REPLY_LIMITS;
 
 export function isExcerpt(reply: Clipped): reply is Excerpt {
@@ -27,7 +28,8 @@ export class ClippingReader {
   isCut = false;
   readonly #receive: () => Promise<Uint8Array>;
   readonly #limits: ClipLimits;
-  #unread: Buffer = Buffer.alloc(0);
+  readonly #scanner = new ReplyScanner();
+  #unread: Uint8Array = new Uint8Array(0);
   #roomBytes = 0;
 
   constructor(receive: () => Promise<Uint8Array>, limits: ClipLimits) {
@@ -41,7 +43,10 @@ export class ClippingReader {
   }
 
   async #reply(depth: number): Promise<Clipped> {
-    const line = await this.#line();
+    const element = await this.#element();
+    const lineEnd = element.indexOf('\r\n');
+    if (lineEnd < 0) throw unreadable();
+    const line = element.toString('utf8', 0, lineEnd);
     const [mark, rest] = [line[0], line.slice(1)];
     this.#roomBytes -= ELEMENT_BYTES + line.length;
     if (mark === '+') return rest;
@@ -50,7 +55,10 @@ export class ClippingReader {
     if (mark === ':') return BigInt(rest);
     const length = Number(rest);
     if (length < 0) return null;
-    return mark === '$' ? this.#string(length) : this.#array(length, depth);
+    if (mark === '*') return this.#array(length, depth);
+    const kept = Math.min(length, this.#limits.stringBytesMax);
+    this.#roomBytes -= kept;
+    return { bytes: element.toString('latin1', lineEnd + 2, lineEnd + 2 + kept), length };
   }
 
   async #array(length: number, depth: number): Promise<Clipped[]> {
@@ -62,34 +70,25 @@ export class ClippingReader {
     return [...elements, `… (${length - elements.length} more elements)`];
   }
 
-  async #string(length: number): Promise<Excerpt> {
-    const kept = Math.min(length, this.#limits.stringBytesMax);
-    while (this.#unread.length < kept) await this.#fill();
-    const bytes = this.#unread.toString('latin1', 0, kept);
-    this.#roomBytes -= kept;
-    let left = length + 2;
-    while (left > this.#unread.length) {
-      left -= this.#unread.length;
-      this.#unread = Buffer.alloc(0);
-      await this.#fill();
+  /** The next line, with the start of its string if it has one. */
+  async #element(): Promise<Buffer> {
+    const parts: Uint8Array[] = [];
+    for (let room = lineBytesMax + this.#limits.stringBytesMax; ; ) {
+      if (this.#unread.length === 0) this.#unread = await this.#receive();
+      const chunk = this.#unread;
+      let end: number;
+      try {
+        end = this.#scanner.findElement(chunk, 0, chunk.length);
+      } catch {
+        throw unreadable();
+      }
+      const length = end < 0 ? chunk.length : end;
+      if (room > 0) parts.push(chunk.subarray(0, length));
+      room -= length;
+      this.#unread = chunk.subarray(length);
+      if (end >= 0) return Buffer.concat(parts);
+      if (room <= 0 && parts[0][0] !== DOLLAR) throw unreadable();
     }
-    this.#unread = this.#unread.subarray(left);
-    return { bytes, length };
-  }
-
-  async #line(): Promise<string> {
-    let end = this.#unread.indexOf('\r\n');
-    for (; end < 0; end = this.#unread.indexOf('\r\n')) {
-      if (this.#unread.length > lineBytesMax) throw unreadable();
-      await this.#fill();
-    }
-    const line = this.#unread.toString('utf8', 0, end);
-    this.#unread = this.#unread.subarray(end + 2);
-    return line;
-  }
-
-  async #fill(): Promise<void> {
-    this.#unread = Buffer.concat([this.#unread, await this.#receive()]);
   }
 }
 

@@ -1,15 +1,7 @@
 // A connection to one node. It opens and logs in when there are commands for it, and again after it has failed.
 
-import {
-  DEFAULT_REPLY_LIMITS,
-  encodeCommands,
-  loginCommands,
-  ProtocolError,
-  type Reply,
-  ReplyDecoder,
-  ReplyError,
-} from '@slotmesh/resp';
-import { withoutArguments } from '@slotmesh/resp/internal';
+import { DEFAULT_REPLY_LIMITS, encodeCommands, loginCommands, ReplyError } from '@slotmesh/resp';
+import { RequestQueue, withoutArguments } from '@slotmesh/resp/internal';
 import {
   type ClusterReply,
   type NodeAddress,
@@ -56,12 +48,7 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
   ['EHOSTUNREACH', 'there is no route to its host'],
 ]);
 
-interface Exchange {
-  readonly expected: number;
-  readonly replies: ClusterReply[];
-  readonly timeoutMs: number;
-  readonly done: (replies: readonly ClusterReply[]) => void;
-}
+type Done = (replies: readonly ClusterReply[]) => void;
 
 export class Link {
   readonly #access: Access;
@@ -69,7 +56,7 @@ export class Link {
   #connection: { write(bytes: Uint8Array): void; destroy(): void } | null = null;
   /** Of the present connection. */
   #identity = new PeerIdentity();
-  #exchange: Exchange | null = null;
+  #exchange: { readonly queue: RequestQueue<NoReply>; readonly timeoutMs: number } | null = null;
   #timer: { cancel(): void } | null = null;
 
   constructor(access: Access, address: NodeAddress) {
@@ -81,7 +68,7 @@ export class Link {
   call(
     commands: readonly Command[],
     timeoutMs: number,
-    done: Exchange['done'],
+    done: Done,
     meant: readonly Pick<NodeCall, 'node'>[] = [],
   ): void {
     if (this.#connection !== null) {
@@ -126,10 +113,9 @@ export class Link {
   }
 
   #open(): void {
-    const decoder = new ReplyDecoder({ limits: LIMITS });
     const connection = this.#access.host.network.connect(this.#address, {
       onData: (chunk) => {
-        if (this.#connection === connection) this.#receive(decoder, chunk);
+        if (this.#connection === connection) this.#receive(chunk);
       },
       onClosed: (reason) => {
         if (this.#connection === connection) this.#fail(causeOf(reason?.code));
@@ -139,37 +125,28 @@ export class Link {
     this.#identity = new PeerIdentity();
   }
 
-  #send(commands: readonly Command[], timeoutMs: number, done: Exchange['done']): void {
-    this.#exchange = { expected: commands.length, replies: [], timeoutMs, done };
+  #send(commands: readonly Command[], timeoutMs: number, done: Done): void {
+    // A queue for each exchange, so that a surplus reply cannot answer the next one.
+    const queue = new RequestQueue<NoReply>((problem) => this.#fail(problem), { limits: LIMITS });
+    queue.expect(commands.length, (replies) => {
+      this.#timer?.cancel();
+      this.#exchange = null;
+      done(replies);
+    });
+    this.#exchange = { queue, timeoutMs };
     this.#restartTimer(timeoutMs);
     this.#connection?.write(encodeCommands(commands));
   }
 
-  #receive(decoder: ReplyDecoder, chunk: Uint8Array): void {
+  #receive(chunk: Uint8Array): void {
     const exchange = this.#exchange;
     if (exchange === null) {
       this.close();
       return;
     }
     // Replies are views of the chunk, and outlive this call.
-    decoder.push(new Uint8Array(chunk));
-    try {
-      for (let reply: Reply | undefined = decoder.next(); reply !== undefined; ) {
-        exchange.replies.push(reply);
-        reply = decoder.next();
-      }
-    } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      this.#fail(`not a reply of a Redis server: ${error.message}`);
-      return;
-    }
-    if (exchange.replies.length < exchange.expected) {
-      this.#restartTimer(exchange.timeoutMs);
-      return;
-    }
-    this.#timer?.cancel();
-    this.#exchange = null;
-    exchange.done(exchange.replies);
+    exchange.queue.receive(new Uint8Array(chunk));
+    if (this.#exchange === exchange) this.#restartTimer(exchange.timeoutMs);
   }
 
   #restartTimer(timeoutMs: number): void {
@@ -180,9 +157,7 @@ export class Link {
   #fail(reason: string): void {
     const exchange = this.#exchange;
     this.close();
-    if (exchange === null) return;
-    while (exchange.replies.length < exchange.expected) exchange.replies.push(new NoReply(reason));
-    exchange.done(exchange.replies);
+    exchange?.queue.fail(new NoReply(reason));
   }
 }
 

@@ -1,7 +1,7 @@
 // One connection of an import. It sends commands only to the server that is meant. A failure is a reply, and ends the connection.
 
-import { ProtocolError, ReplyDecoder, ReplyError } from '@slotmesh/resp';
-import { infoOf } from '@slotmesh/resp/internal';
+import { ReplyError } from '@slotmesh/resp';
+import { infoOf, RequestQueue } from '@slotmesh/resp/internal';
 import {
   type ClusterReply,
   type NodeAddress,
@@ -25,7 +25,9 @@ const CLOSED = new NoReply('the connection was closed');
 /** One caller at a time may wait for it. */
 export class Connection {
   readonly #access: ImportAccess;
-  readonly #decoder = new ReplyDecoder();
+  readonly #queue = new RequestQueue<NoReply | ReplyError>((problem) =>
+    this.#fail(new NoReply(problem)),
+  );
   readonly #identity = new PeerIdentity();
   readonly #opened = new Condition();
   #runId: string | undefined;
@@ -103,27 +105,17 @@ export class Connection {
   }
 
   *#receiveAll(count: number, timeoutMs: number): Task<ClusterReply[]> {
-    const replies: ClusterReply[] = [];
-    for (this.#decode(replies, count); replies.length < count; this.#decode(replies, count)) {
+    let replies: ClusterReply[] = [];
+    this.#queue.expect(count, (all) => {
+      replies = all;
+    });
+    this.#queue.receive();
+    while (replies.length < count) {
       const bytes = yield* this.receiveBytes(timeoutMs);
       if (bytes instanceof NoReply) this.#fail(bytes);
-      else this.#decoder.push(bytes);
+      else this.#queue.receive(bytes);
     }
-    return replies;
-  }
-
-  #decode(replies: ClusterReply[], count: number): void {
-    while (replies.length < count) {
-      try {
-        const reply = this.#failure ?? this.#decoder.next();
-        if (reply === undefined) return;
-        const advised = reply instanceof ReplyError ? this.#access.advise?.(reply) : undefined;
-        replies.push(advised ?? reply);
-      } catch (error) {
-        if (!(error instanceof ProtocolError)) throw error;
-        this.#fail(new NoReply(`not a reply of a Redis server: ${error.message}`));
-      }
-    }
+    return replies.map((one) => (one instanceof ReplyError && this.#access.advise?.(one)) || one);
   }
 
   #fail(failure: NoReply | ReplyError): void {
@@ -131,6 +123,7 @@ export class Connection {
     this.#failure ??= failure;
     this.#wire = null;
     wire?.close();
+    this.#queue.fail(failure);
     this.#opened.notify();
   }
 }

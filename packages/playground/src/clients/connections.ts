@@ -1,13 +1,7 @@
 // Connections of clients, opened on demand. Every command ends: with a reply, or with the reason why none came.
 
-import {
-  type CommandArgument,
-  encodeCommand,
-  Push,
-  type Reply,
-  ReplyDecoder,
-  ReplyError,
-} from '@slotmesh/resp';
+import { type CommandArgument, encodeCommand, Push, type Reply, ReplyError } from '@slotmesh/resp';
+import { RequestQueue } from '@slotmesh/resp/internal';
 import type { Connection } from '@slotmesh/server';
 import { type ClusterReply, type NodeAddress, NoReply } from '@slotmesh/slot-migration';
 import type { World } from '../world/world.ts';
@@ -25,7 +19,7 @@ type Done = (reply: ClusterReply) => void;
 
 interface Link {
   readonly connection: Connection;
-  readonly waiting: Done[];
+  readonly queue: RequestQueue<NoReply>;
 }
 
 /** Pushes that answer no command. Those of SUBSCRIBE and its relatives do. */
@@ -50,7 +44,7 @@ export class Connections {
     const key = `${address.host}:${address.port}`;
     const link = this.#links.get(key) ?? this.#open(key, address);
     let isOver = false;
-    link.waiting.push((reply) => {
+    link.queue.expect(1, ([reply]) => {
       isOver = true;
       done(reply);
     });
@@ -65,24 +59,22 @@ export class Connections {
   }
 
   #open(key: string, address: NodeAddress): Link {
-    const decoder = new ReplyDecoder();
+    const queue = new RequestQueue<NoReply>((problem) => this.#close(key, link, problem), {
+      divert: (reply, isAwaited) => {
+        const isUnasked = !isAwaited || (reply instanceof Push && UNASKED.test(reply.kind));
+        if (isUnasked) this.#onUnasked(reply, address);
+        return isUnasked;
+      },
+    });
     let reason = 'connection refused';
     const connection = this.#world.connect(address, {
       onOpened: () => {
         reason = 'connection closed';
       },
-      onData: (chunk) => {
-        decoder.push(chunk);
-        for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) {
-          const isUnasked = reply instanceof Push && UNASKED.test(reply.kind);
-          const done = isUnasked ? undefined : link.waiting.shift();
-          if (done === undefined) this.#onUnasked(reply, address);
-          else done(reply);
-        }
-      },
+      onData: (chunk) => queue.receive(chunk),
       onClosed: () => this.#close(key, link, reason),
     });
-    const link: Link = { connection, waiting: [] };
+    const link: Link = { connection, queue };
     this.#links.set(key, link);
     return link;
   }
@@ -90,7 +82,7 @@ export class Connections {
   #close(key: string, link: Link, reason: string): void {
     if (this.#links.get(key) === link) this.#links.delete(key);
     link.connection.destroy();
-    for (const done of link.waiting.splice(0)) done(new NoReply(reason));
+    link.queue.fail(new NoReply(reason));
   }
 
   /** Sends a command, and follows MOVED and ASK. `onRedirect` is called before each further attempt. */

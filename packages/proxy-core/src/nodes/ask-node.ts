@@ -1,13 +1,7 @@
 // Asks a node for something on a connection of its own, which is closed after the answers.
 
-import {
-  type CommandArgument,
-  encodeCommands,
-  ProtocolError,
-  type Reply,
-  ReplyDecoder,
-  ReplyError,
-} from '@slotmesh/resp';
+import { type CommandArgument, encodeCommands, type Reply, ReplyError } from '@slotmesh/resp';
+import { RequestQueue } from '@slotmesh/resp/internal';
 import type { NodeAddress } from '@slotmesh/router';
 import type { HostNetwork } from '../runtime/host.ts';
 import { type Task, waitFor } from '../runtime/task.ts';
@@ -23,7 +17,7 @@ export class AskError extends Error {
 }
 
 /**
- * Sends the commands and returns their replies, in which strings are text. Throws an {@link AskError} if the node does
+ * Sends one or more commands and returns their replies, in which strings are text. Throws an {@link AskError} if the node does
  * not answer all of them in time or refuses the login. `onOpened` gets the IP address that the connection has reached.
  */
 export function askNode(
@@ -35,39 +29,34 @@ export function askNode(
   onOpened?: (peer: string) => void,
 ): Task<Reply[]> {
   return waitFor((resume, fail, { time }) => {
-    const decoder = new ReplyDecoder({ strings: true });
-    const replies: Reply[] = [];
-    const end = (problem: string | null): void => {
+    const end = (problem: string): void => queue.fail(new AskError(problem));
+    const queue: RequestQueue<AskError> = new RequestQueue(
+      (_, error) => end(`not a Redis server: ${error.message}`),
+      { strings: true },
+    );
+    for (let i = 0; i < greeting.replyCount; i++) {
+      queue.expect(1, ([reply]) => isRefusal(reply) && end(reply.message));
+    }
+    queue.expect(commands.length, (replies) => {
       timer.cancel();
       connection.destroy();
-      if (problem === null) resume(replies.slice(greeting.replyCount));
-      else fail(new AskError(problem));
-    };
+      const failure = replies.find((reply) => reply instanceof AskError);
+      if (failure === undefined) resume(replies as Reply[]);
+      else fail(failure);
+    });
     const timer = time.after(timeoutMs, () => end(TIMED_OUT));
     const connection = network.connect(node, {
       onOpened() {
         onOpened?.(connection.remoteAddress);
         if (greeting.replyCount > 0) connection.write(greeting.bytes);
-        if (commands.length > 0) connection.write(encodeCommands(commands));
+        connection.write(encodeCommands(commands));
       },
-      onData(chunk) {
-        try {
-          decoder.push(chunk);
-          for (let one = decoder.next(); one !== undefined; one = decoder.next()) replies.push(one);
-        } catch (error) {
-          if (!(error instanceof ProtocolError)) throw error;
-          end(`not a Redis server: ${error.message}`);
-          return;
-        }
-        const refusal = replies.slice(0, greeting.replyCount).find(isRefusal);
-        if (refusal !== undefined) end(refusal.message);
-        else if (replies.length >= greeting.replyCount + commands.length) end(null);
-      },
+      onData: (chunk) => queue.receive(chunk),
       onClosed: (reason) => end(reason?.code ?? 'connection closed'),
     });
   });
 }
 
-function isRefusal(reply: Reply): reply is ReplyError {
+function isRefusal(reply: Reply | AskError): reply is ReplyError {
   return reply instanceof ReplyError && !needsNoPassword(reply.message);
 }

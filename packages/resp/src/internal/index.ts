@@ -6,4 +6,5 @@ export { latin1Bytes } from '../latin1.ts';
 export { withoutArguments } from '../login.ts';
 export { recognizeCopies } from '../recognize-copies.ts';
 export { fieldsOf, type Info, infoOf, isText, listOf, textOf } from '../reply-fields.ts';
+export { RequestQueue } from '../request-queue.ts';
 export { foldedNameOf, fourBytesAt, isWord } from '../words.ts';

@@ -4,8 +4,13 @@
 // or null for each key. The other parts were executed nevertheless, so the error of a write says for how many keys.
 
 import { CommandFlag } from '@slotmesh/command-table';
-import { arrayHeaderLength, ReplyWriter, writeArrayHeader, writeBytes } from '@slotmesh/resp';
-import { ReplyEnd } from '../replies/reply-end.ts';
+import {
+  arrayHeaderLength,
+  ReplyScanner,
+  ReplyWriter,
+  writeArrayHeader,
+  writeBytes,
+} from '@slotmesh/resp';
 import type { Merging, SplitCommand } from './split-command.ts';
 
 const MINUS = 0x2d;
@@ -51,11 +56,11 @@ export class ReplyMerger {
     const next = this.#replies.map((reply) => reply.indexOf(LF) + 1);
     const size = this.#replies.reduce((sum, { length }, part) => sum + length - next[part], 0);
     const merged = new Uint8Array(arrayHeaderLength(partOfKey.length) + size);
-    const replyEnd = new ReplyEnd();
+    const scanner = new ReplyScanner();
     let at = writeArrayHeader(merged, 0, partOfKey.length);
     for (const part of partOfKey) {
       const reply = this.#replies[part];
-      const stop = replyEnd.find(reply, next[part], reply.length);
+      const stop = scanner.find(reply, next[part], reply.length);
       at = writeBytes(merged, at, reply, next[part], stop);
       next[part] = stop;
     }

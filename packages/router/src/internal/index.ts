@@ -4,5 +4,4 @@ export { readCommands } from '../commands/learned-commands.ts';
 export type { PendingRequest } from '../order/lane.ts';
 export { LOST } from '../order/request-router.ts';
 export { hazardOf } from '../redirections/hazard.ts';
-export { ReplyEnd } from '../replies/reply-end.ts';
 export { readMemberList } from '../slots/member-list.ts';

@@ -1,7 +1,7 @@
 // Hot path: per reply. Cuts a stream into replies that are passed on as they are.
 
+import { ReplyScanner } from '@slotmesh/resp';
 import { concatBytes } from '@slotmesh/resp/internal';
-import { ReplyEnd } from './reply-end.ts';
 
 /**
  * Reads replies as bytes. Push a chunk, then handle replies while `next()` returns true.
@@ -19,7 +19,7 @@ export class RawReplies {
   /** The current reply instead of `bytes`, if it is long: see the constructor. The caller may keep the parts. */
   parts: readonly Uint8Array[] | null = null;
   readonly #joinedBytesMax: number;
-  readonly #replyEnd: ReplyEnd = new ReplyEnd();
+  readonly #scanner: ReplyScanner = new ReplyScanner();
   #chunk: Uint8Array = new Uint8Array(0);
   /** Start of the next reply in the chunk. */
   #at = 0;
@@ -43,7 +43,7 @@ export class RawReplies {
     const start = this.#at;
     this.parts = null;
     if (start === chunk.length) return false;
-    const end = this.#replyEnd.find(chunk, start, chunk.length);
+    const end = this.#scanner.find(chunk, start, chunk.length);
     this.#at = end < 0 ? chunk.length : end;
     if (end < 0) {
       this.#parts.push(chunk.slice(start));

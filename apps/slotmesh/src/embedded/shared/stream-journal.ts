@@ -1,7 +1,6 @@
 // Hot path (per command). Follows the traffic of a Redis client, to know its state and its unanswered commands when the holder ends.
 
-import { CommandDecoder, latin1 } from '@slotmesh/resp';
-import { ReplyEnd } from '@slotmesh/router/internal';
+import { CommandDecoder, latin1, ReplyScanner } from '@slotmesh/resp';
 import { Queue } from '../queue.ts';
 import { nameOf } from '../refusals.ts';
 import { type Command, ConnectionState, onlySetsState } from './connection-state.ts';
@@ -117,7 +116,7 @@ export class StreamJournal {
 /** Holds back an incomplete reply, because the next holder could not finish it. */
 export class WholeReplies {
   readonly held: Buffer[] = [];
-  readonly #end = new ReplyEnd();
+  readonly #end = new ReplyScanner();
   #head = '';
 
   /** Returns the bytes of the replies that this chunk completes. `onReply` gets the first two characters of each. */

@@ -3,7 +3,8 @@
 // A reply ends when no element is missing, so a count is enough for any nesting. Streamed strings and aggregates are not
 // supported, because neither Redis nor Valkey sends them.
 
-import { ProtocolError } from '@slotmesh/resp';
+import { checkBytes } from './argument-types.ts';
+import { ProtocolError } from './protocol-error.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
@@ -28,8 +29,11 @@ for (const [types, form] of [
   for (const type of types) FORMS[type.charCodeAt(0)] = form;
 }
 
-/** Finds the ends of replies, one after the other, in chunks of any size. */
-export class ReplyEnd {
+/**
+ * Finds the ends of replies and pushes, one after the other, in chunks of any size. It keeps no bytes, so a reply of any size can be passed
+ * on unchanged. It checks only types and lengths. Close the connection after it has thrown.
+ */
+export class ReplyScanner {
   /** Elements that are still missing. */
   #elements = 1;
   /** Bytes of the current string that are still missing, with its CR LF. */
@@ -45,27 +49,29 @@ export class ReplyEnd {
    * with the bytes that follow.
    * @throws ProtocolError `UNKNOWN_TYPE`, `INVALID_BULK_LENGTH`
    */
-  find(bytes: Uint8Array, start: number, end: number): number {
+  find(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
     let at = start;
-    while (this.#elements > 0 || this.#stringBytes > 0) {
-      if (this.#stringBytes > 0) {
-        const length = Math.min(this.#stringBytes, end - at);
-        at += length;
-        this.#stringBytes -= length;
-        if (this.#stringBytes > 0) return -1;
-      } else {
-        at = this.#readLine(bytes, at, end);
-        if (at < 0) return -1;
-      }
-    }
+    do {
+      at = this.findElement(bytes, at, end);
+      if (at < 0) return -1;
+    } while (this.#elements > 0);
     this.#elements = 1;
     return at;
+  }
+
+  /** Like {@link find}, for one string, one line, or the first line of an aggregate. Use only one of the two on a scanner. @internal */
+  findElement(bytes: Uint8Array, start: number, end: number): number {
+    const at = this.#stringBytes > 0 ? start : this.#readLine(bytes, start, end);
+    if (this.#stringBytes === 0) return at;
+    const length = Math.min(this.#stringBytes, end - at);
+    this.#stringBytes -= length;
+    return this.#stringBytes > 0 ? -1 : at + length;
   }
 
   /** Returns the position behind the line, or -1 if it is incomplete. */
   #readLine(bytes: Uint8Array, start: number, end: number): number {
     let at = start;
-    if (at === end) return -1;
+    if (at >= end) return -1;
     if (this.#form === 0) {
       this.#form = FORMS[bytes[at]];
       if (this.#form === 0) throw unknownType(bytes[at]);
@@ -79,7 +85,7 @@ export class ReplyEnd {
         const digit = bytes[at] - ZERO;
         if (digit >= 0 && digit <= 9) length = length * 10 + digit;
         else if (bytes[at] === MINUS) this.#isNull = true;
-        else if (bytes[at] !== CR) throw invalidLength();
+        else if (bytes[at] !== CR) throw invalidLength(bytes);
       }
       this.#length = length;
     }
@@ -119,6 +125,8 @@ function unknownType(byte: number): ProtocolError {
   return new ProtocolError('UNKNOWN_TYPE', `Protocol error: '${type}' is not the type of a reply`);
 }
 
-function invalidLength(): ProtocolError {
+function invalidLength(bytes: Uint8Array): ProtocolError {
+  // Text instead of bytes leads here, so the check costs nothing on the hot path.
+  checkBytes(bytes, 'a chunk');
   return new ProtocolError('INVALID_BULK_LENGTH', 'Protocol error: invalid length in a reply');
 }
