@@ -13,7 +13,9 @@ import { type Config, errorText, StartError } from '@slotmesh/server';
 
 const STORE_MARK = 'slotmesh-store.txt';
 const EMBEDDED_MARK = 'slotmesh-embedded.txt';
+/** Has the checksums of the files that `db.backup()` may replace. */
 export const BACKUP_MARK = 'slotmesh-backup.txt';
+/** The RDB file of a backup. */
 export const BACKUP_FILE = 'dump.rdb';
 
 const STORE_TEXT = 'slotmesh has last run in this folder with --preset store.\n';
