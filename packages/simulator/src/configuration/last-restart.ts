@@ -4,7 +4,7 @@
 import { keySlot } from '@slotmesh/crc16-slots';
 import { latin1, type Reply } from '@slotmesh/resp';
 import type { Server } from '@slotmesh/server';
-import { InvariantError, type Verdict } from '../invariants/invariant.ts';
+import { InvariantError } from '../invariants/invariant.ts';
 import { liveValue, stateOf } from '../judge/key-state.ts';
 import { textOf } from '../judge/replies.ts';
 import { replicationBoundMs } from '../liveness/bounds.ts';
