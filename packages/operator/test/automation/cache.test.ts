@@ -42,6 +42,22 @@ it('serves again when a member returns blank, under its host name and at another
   awaitReady(site, 1, 2, 3);
 });
 
+it('waits for an absent member for a tenth of its patience, and then until a spare node stands in for it', () => {
+  const site = joined(1, 2, { ...CACHE, 'slotmesh-join-patience': '80' }, 1);
+  const misses = () => running(site).some((node) => site.servers.call(node, 'GET', 'b') === null);
+  fill(site);
+  site.kill(0, 1, 2);
+  site.start(1, 2, 3);
+  site.servers.advance(6000);
+  expect(misses()).toBe(false);
+  site.kill(3);
+  site.servers.advance(6000);
+  expect(misses()).toBe(false);
+  site.start(3);
+  awaitMiss(site);
+  awaitReady(site, 1, 2, 3);
+});
+
 it("serves again after 'recover' if the primary never returns", () => {
   const site = joined(1, 2, CACHE);
   const others = [0, 1, 2].filter((node) => !primaries(site).includes(node));

@@ -11,6 +11,8 @@ import { brokenSetting } from './settings.ts';
 
 /** A replica that works sends something every second. */
 const ADVANCED_MS = 1200;
+/** A cache serves nothing while it waits for an absent member, so it waits only for this share of the patience. */
+const PATIENCE_SHARE = 0.1;
 
 export class ShardFacts implements DurabilityFacts {
   /** Until the data are loaded this node is only a keeper. */
@@ -208,12 +210,16 @@ export class ShardFacts implements DurabilityFacts {
     return this.#parts.server.config.isOn('slotmesh-disposable');
   }
 
-  /** Another node answers at its address. Or a blank node alone shares its host name and port, as a pod does that has lost its volume. */
+  /**
+   * Another node answers at its address. Or a blank node stands in for it: one that alone shares its host name and port, as a pod does
+   * that has lost its volume, or a spare node of `--join`.
+   */
   isReplaced(id: string): boolean {
     const { topology } = this.#parts.cluster;
     const node = topology.find(id);
     if (node === NO_NODE || !this.#isFailing(node) || topology.pingSentMs(node) === 0) return false;
     if (topology.hasStatus(node, StatusBit.noAddress)) return true;
+    if (this.#hasSpareFor(node)) return true;
     const { hostname } = topology.labelsOf(node);
     const namesakes = [...topology.nodes()].filter(
       (other) =>
@@ -222,7 +228,27 @@ export class ShardFacts implements DurabilityFacts {
         topology.addressOf(other).busPort === topology.addressOf(node).busPort,
     );
     if (hostname === '' || namesakes.length !== 1) return false;
-    return topology.isPrimary(namesakes[0]) && !topology.isVoter(namesakes[0]);
+    return this.#isBlank(namesakes[0]);
+  }
+
+  /** The automation replaces no node while a shard is down. Each absent node needs its own spare. */
+  #hasSpareFor(node: NodeIndex): boolean {
+    const { topology } = this.#parts.cluster;
+    const { config, clocks } = this.#parts.server;
+    const absentMs = clocks.clusterNow() - topology.pingSentMs(node);
+    const patienceMs = 1000 * config.number('slotmesh-join-patience') * PATIENCE_SHARE;
+    if (config.text('slotmesh-join') === '' || absentMs < patienceMs) return false;
+    const nodes = [...topology.nodes()].filter(
+      (one) => !topology.hasStatus(one, StatusBit.handshake),
+    );
+    const absent = nodes.filter((one) => this.#isFailing(one));
+    const spares = nodes.filter((one) => !this.#isFailing(one) && this.#isBlank(one));
+    return spares.length >= absent.length;
+  }
+
+  #isBlank(node: NodeIndex): boolean {
+    const { topology } = this.#parts.cluster;
+    return topology.isPrimary(node) && !topology.isVoter(node);
   }
 
   isUnknown(id: string): boolean {
