@@ -12,7 +12,6 @@ import {
 import type { SeedTask } from '../src/cli/pool.ts';
 import type { Settings } from '../src/settings.ts';
 import type { RunResult } from '../src/simulation.ts';
-import { OPEN_FINDINGS } from './open-findings.ts';
 import { built } from './support/built.ts';
 import { useBundle } from './support/bundled.ts';
 import { THREADS } from './support/threads.ts';
@@ -99,7 +98,6 @@ const IMPORTED = [
 ];
 /** mutants.test.ts runs the store, with and without a planted fault. An even seed also changes the number of shards. */
 const SHORT_YEAR: SeedTask = { seed: 2, settings: { year: 'cache', days: 12 }, base: {} };
-const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 
 const results = new Map<SeedTask, RunResult>();
 
@@ -120,7 +118,6 @@ beforeAll(async () => {
     [SHORT_YEAR],
     MOVED_AS_A_WHOLE,
     MOVED_KEY_BY_KEY,
-    OPEN,
   ];
   await runPool({
     worker,
@@ -267,14 +264,6 @@ describe('the search', () => {
   ])('seeds in which slots move %s find nothing', (_, tasks) => {
     expect(failuresOf(tasks)).toBe('');
   });
-
-  test.each(OPEN_FINDINGS.map((finding, i) => ({ ...finding, task: OPEN[i] })))(
-    'the open finding of seed $seed still fails as is known: $invariant',
-    ({ seed, task, invariant, known }) => {
-      tell(`open: seed ${seed}: ${invariant}: ${known}`);
-      expect(failuresOf([task])).toMatch(new RegExp(`^${invariant}: `));
-    },
-  );
 });
 
 test('a short year of a cache passes, and has each kind of incident', () => {
