@@ -1,7 +1,9 @@
 // Hot path: per request. Which tokens and which web pages are served.
 
-import type { RestOptions, RestRequest } from './contract.ts';
+import { utf8 } from './byte-writer.ts';
+import type { RestOptions, RestRequest, UserTokens } from './contract.ts';
 import { Refusal } from './limits.ts';
+import { RespValues } from './resp-values.ts';
 
 /** What a token stands for. */
 export interface Grant {
@@ -46,9 +48,52 @@ export function checkOptions(options: RestOptions): void {
 export function grantOf(given: string, { token, readOnlyToken, userTokens }: RestOptions): Grant {
   if (isSecret(given, token)) return FULL;
   if (readOnlyToken && isSecret(given, readOnlyToken)) return READ_ONLY;
-  const login = userTokens?.open(given);
+  const login = userTokens && loginOf(given, userTokens);
   if (login) return { isReadOnly: false, login };
   throw new Refusal(401, 'WRONGPASS invalid or missing auth token');
+}
+
+/** The AUTH command of a user's token; null for any other text. */
+export function loginOf(token: string, userTokens: UserTokens): Uint8Array | null {
+  const opened = userTokens.open(token);
+  if (!opened) return null;
+  const sealed = new RespValues();
+  sealed.append(opened);
+  const [name, user] = sealed.elementsAt(0);
+  if (sealed.wordAt(name) !== 'gentoken') return opened;
+  const login = new RespValues();
+  login.addCommand(['AUTH', sealed.contentAt(user), token]);
+  return login.view();
+}
+
+/** Why a request may not use this subcommand of ACL, or null. */
+export function tokenRefusal(name: string, grant: Grant, options: RestOptions): string | null {
+  if (options.userTokens === undefined) return `ERR ACL ${name} needs a port for HTTP`;
+  // Any other token could get that of a user without a password.
+  return grant.isReadOnly || grant.login !== null
+    ? `NOPERM ACL ${name} needs the main token`
+    : null;
+}
+
+/** Answers ACL GENTOKEN, and returns the reply's offset. The token names its user, and is itself the password. */
+export function generateToken(
+  commands: RespValues,
+  at: number,
+  grant: Grant,
+  options: RestOptions,
+  replies: RespValues,
+): number {
+  const refusal = tokenRefusal('GENTOKEN', grant, options);
+  if (refusal !== null) return replies.addError(refusal);
+  const count = commands.countAt(at);
+  if (count < 3 || count > 4)
+    return replies.addError("ERR wrong number of arguments for 'acl|gentoken' command");
+  // No server has this command, so a gateway of 0.6.0 refuses the token.
+  const sealed = new RespValues();
+  sealed.addCommand(['GENTOKEN', commands.contentAt(commands.elementsAt(at)[2])]);
+  const start = replies.length;
+  replies.addBulk(utf8((options.userTokens as UserTokens).seal(sealed.view())));
+  return start;
 }
 
 /** The time does not depend on where they differ. */

@@ -1,6 +1,14 @@
 // Hot path: per request. Runs the commands of one request, in order or as a transaction.
 
-import { isRead, refusalOf } from './command-rules.ts';
+import { type Grant, generateToken } from './access.ts';
+import {
+  abortReason,
+  isRead,
+  LISTS_KEYS,
+  readOnlyError,
+  refusalOf,
+  wordsOf,
+} from './command-rules.ts';
 import type { RestOptions } from './contract.ts';
 import { type Budget, Refusal } from './limits.ts';
 import type { Link, Steps } from './link.ts';
@@ -25,34 +33,40 @@ export class Batch {
   readonly #shared: Shared;
   readonly #link: Link;
   readonly #commands: RespValues;
-  readonly #isReadOnly: boolean;
+  readonly #grant: Grant;
+  /** Link checkers and caches send HEAD, and expect no effect. */
+  readonly #isHead: boolean;
 
-  constructor(shared: Shared, link: Link, commands: RespValues, isReadOnly: boolean) {
+  constructor(shared: Shared, link: Link, commands: RespValues, grant: Grant, isHead: boolean) {
     this.#shared = shared;
     this.#link = link;
     this.#commands = commands;
-    this.#isReadOnly = isReadOnly;
+    this.#grant = grant;
+    this.#isHead = isHead;
   }
 
   /** Returns a reply for each command. */
   *inOrder(offsets: readonly number[]): Steps<number[]> {
     const commands = this.#commands;
     const link = this.#link;
-    const reads = this.#isReadOnly ? yield* this.#reads() : null;
+    const reads = this.#grant.isReadOnly || this.#isHead ? yield* this.#reads() : null;
     const results: number[] = [];
     const { length } = commands;
     for (let i = 0; i < offsets.length; i++) {
       const at = offsets[i];
-      const name = commands.wordAt(commands.lineEnd(at));
-      const refusal = refusalOf(name, commands, at, reads);
+      const name = nameAt(commands, at);
+      const refusal = this.#refusalOf(name, at, reads);
       const scan = name === 'scan' ? withoutTypeOption(commands, at) : null;
       // Upstash accepts UNLINK without a key.
       const isEmpty = name === 'unlink' && commands.countAt(at) === 1;
-      if (refusal === null && scan === null && !isEmpty) continue;
+      const makesToken = name === 'acl' && wordsOf(commands, at)[1] === 'gentoken';
+      if (refusal === null && scan === null && !isEmpty && !makesToken) continue;
       for (const reply of yield* this.#send(offsets.slice(results.length, i), at))
         results.push(reply);
       if (refusal !== null) results.push(link.replies.addError(refusal));
       else if (scan !== null) results.push(yield* addTypes(link, (yield* link.call(...scan))[0]));
+      else if (makesToken)
+        results.push(generateToken(commands, at, this.#grant, this.#shared.options, link.replies));
       else {
         results.push(link.replies.length);
         link.replies.ascii(':0\r\n');
@@ -67,9 +81,9 @@ export class Batch {
     const commands = this.#commands;
     const { replies } = this.#link;
     const { onRepeat } = this.#shared.options;
-    const reads = this.#isReadOnly ? yield* this.#reads() : null;
+    const reads = this.#grant.isReadOnly || this.#isHead ? yield* this.#reads() : null;
     for (const at of offsets) {
-      const refusal = refusalOf(commands.wordAt(commands.lineEnd(at)), commands, at, reads);
+      const refusal = this.#refusalOf(nameAt(commands, at), at, reads);
       if (refusal !== null) throw new Refusal(400, refusal);
     }
     commands.addCommand(['EXEC']);
@@ -82,9 +96,20 @@ export class Batch {
       results[length] = this.#afterRepeat(lost, results[length]);
     }
     if (replies.countAt(results[length]) === length) return replies.elementsAt(results[length]);
-    const errors = results.flatMap((at) => replies.errorAt(at) ?? []);
-    const reason = [errors.pop() ?? 'EXECABORT Transaction discarded.', ...errors.slice(0, 1)];
-    throw new Refusal(400, reason.join(' '));
+    throw new Refusal(400, abortReason(results.flatMap((at) => replies.errorAt(at) ?? [])));
+  }
+
+  /** `reads` is given if the request may only read. */
+  #refusalOf(name: string, at: number, reads: ReadonlySet<string> | null): string | null {
+    const commands = this.#commands;
+    const refusal = commands.errorAt(at) ?? refusalOf(name, () => wordsOf(commands, at));
+    if (refusal !== null || reads === null) return refusal;
+    const onlyReads = isRead(commands, at, reads);
+    if (this.#grant.isReadOnly)
+      return onlyReads && !LISTS_KEYS.has(name) ? null : readOnlyError(name);
+    return onlyReads || name === 'info'
+      ? null
+      : `ERR a HEAD request may only read: use POST for '${name}'`;
   }
 
   *#sendTransaction(count: number): Steps<number[]> {
@@ -137,7 +162,12 @@ export class Batch {
     const [at] = yield* this.#link.call('COMMAND', 'LIST', 'FILTERBY', 'ACLCAT', 'read');
     const names = new Set(replies.elementsAt(at).map((name) => replies.wordAt(name)));
     if (replies.bytes[at] === ARRAY) this.#shared.reads = names;
-    else if (this.#isReadOnly) throw new Refusal(400, replies.textAt(at));
+    else if (this.#grant.isReadOnly) throw new Refusal(400, replies.textAt(at));
     return names;
   }
+}
+
+/** Empty for an error that stands in place of a command. */
+function nameAt(commands: RespValues, at: number): string {
+  return commands.bytes[at] === ARRAY ? commands.wordAt(commands.lineEnd(at)) : '';
 }

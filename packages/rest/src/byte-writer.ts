@@ -7,6 +7,12 @@ const KEPT_BYTES_MAX = 32 * 1024;
 /** Up to this many bytes a loop copies faster than a call does. */
 const LOOP_BYTES_MAX = 32;
 
+const SPARE_BYTES_MAX = 8 * 1024 * 1024;
+const SPARES_MAX = 2;
+
+/** A large message passes the buffers of each subscriber in turn. New buffers for each would pile up as garbage. */
+const spares: Uint8Array[] = [];
+
 const encoder = new TextEncoder();
 
 export function utf8(text: string): Uint8Array {
@@ -21,7 +27,10 @@ export class ByteWriter {
   reserve(count: number): Uint8Array {
     const needed = this.length + count;
     if (needed > this.bytes.length) {
-      const larger = new Uint8Array(Math.max(needed + CAPACITY_MIN, 2 * this.bytes.length));
+      const size = Math.max(needed + CAPACITY_MIN, 2 * this.bytes.length);
+      const spare = size > KEPT_BYTES_MAX ? spares.pop() : undefined;
+      const fits = spare !== undefined && spare.length >= needed && spare.length <= 2 * size;
+      const larger = fits ? spare : new Uint8Array(size);
       larger.set(this.view());
       this.bytes = larger;
     }
@@ -44,6 +53,14 @@ export class ByteWriter {
   /** Valid until the next change. */
   view(): Uint8Array {
     return this.bytes.subarray(0, this.length);
+  }
+
+  /** Like {@link clear}, but another writer may overwrite the bytes, so no view of them may be in use. */
+  release(): void {
+    const { length } = this.bytes;
+    if (length > KEPT_BYTES_MAX && length <= SPARE_BYTES_MAX && spares.length < SPARES_MAX)
+      spares.push(this.bytes);
+    this.clear();
   }
 
   clear(): void {

@@ -9,6 +9,11 @@ const BLOCKING = 'a request cannot block';
 /** XREADGROUP has at most this many words before STREAMS. */
 const WORDS_MAX = 16;
 
+/** Upstash's text, which programs look for. Its client sends undefined and NaN as null. */
+export const NULL_ARGUMENT = 'ERR null args are not supported';
+export const NESTED_ARGUMENT = 'ERR unsupported arg type: an array or an object';
+export const EMPTY_COMMAND = 'ERR empty command';
+
 const each = (names: string, ...rule: Rule): [string, Rule][] =>
   names.split(' ').map((name) => [name, rule]);
 
@@ -27,7 +32,12 @@ const RULES: ReadonlyMap<string, Rule> = new Map([
 
 /** Beside the category `@read`. */
 const HARMLESS = new Set(['ping', 'echo', 'time']);
-const LISTS_KEYS = new Set(['keys', 'scan', 'clusterscan', 'randomkey']);
+export const LISTS_KEYS: ReadonlySet<string> = new Set([
+  'keys',
+  'scan',
+  'clusterscan',
+  'randomkey',
+]);
 
 function hasBlock(words: readonly string[]): boolean {
   return words.find((word) => word === 'block' || word === 'streams') === 'block';
@@ -44,18 +54,27 @@ export function isRead(commands: RespValues, at: number, reads: ReadonlySet<stri
   return reads.has(name) || reads.has(`${name}|${second}`) || HARMLESS.has(name);
 }
 
-/** The error for the command at `at`, or null. `reads` is given for a read-only token. */
-export function refusalOf(
-  name: string,
-  commands: RespValues,
-  at: number,
-  reads: ReadonlySet<string> | null,
-): string | null {
+/** The error for a command that no request may send, or null. `words` returns its first words in lower case. */
+export function refusalOf(name: string, words: () => readonly string[]): string | null {
   const rule = RULES.get(name);
-  if (rule !== undefined && (rule[1]?.(wordsOf(commands, at)) ?? true))
-    return `ERR this ${name.toUpperCase()} command is not available over HTTP: ${rule[0]}`;
-  if (reads === null || (isRead(commands, at, reads) && !LISTS_KEYS.has(name))) return null;
-  return readOnlyError(name);
+  if (rule === undefined || rule[1]?.(words()) === false) return null;
+  return `ERR this ${name.toUpperCase()} command is not available over HTTP: ${rule[0]}`;
+}
+
+/** Where a SCAN has Upstash's option WITHTYPE; -1 if it lacks the option. The other options have one value each. */
+export function typeOptionAt(words: readonly string[]): number {
+  return words.findIndex((word, i) => word === 'withtype' && i % 2 === 0);
+}
+
+/** Takes the errors among the replies of a transaction that has not run. The last is that of EXEC. */
+export function abortReason(errors: readonly string[]): string {
+  const last = errors.at(-1) ?? 'EXECABORT Transaction discarded.';
+  return errors.length > 1 ? `${last} ${errors[0]}` : last;
+}
+
+/** Programs look for the longer text of Redis and Upstash. */
+export function upstashError(text: string): string {
+  return text === 'NOSCRIPT No matching script.' ? `${text} Please use EVAL.` : text;
 }
 
 export function readOnlyError(name: string): string {

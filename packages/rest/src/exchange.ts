@@ -36,6 +36,7 @@ export interface Admission {
   readonly grant: Grant;
   readonly route: Route;
   readonly format: Format;
+  readonly isHead: boolean;
   /** For the response. */
   readonly headers: string[];
   readonly responder: RestResponder;
@@ -46,6 +47,8 @@ export class Exchange {
   /** The whole body has arrived. */
   isComplete = false;
   isAnswered = false;
+  /** The command of a path was read without an empty value that may belong to it. */
+  mayLackValue = false;
   readonly #shared: Shared;
   readonly #body: ByteWriter;
   #heldBytes = 0;
@@ -69,10 +72,11 @@ export class Exchange {
     const { route } = this.admission;
     const body = this.#body.view();
     this.#body.clear();
-    if (route.kind === 'path')
-      return [
-        target.addCommand([...route.args, ...(body.length > 0 ? [body] : []), ...route.options]),
-      ];
+    if (route.kind === 'path') {
+      const hasValue = body.length > 0 || route.emptyValue === 'given';
+      this.mayLackValue = !hasValue && route.emptyValue === 'if-needed';
+      return [target.addCommand([...route.args, ...(hasValue ? [body] : []), ...route.options])];
+    }
     const offsets = readCommands(body, route.kind !== 'command', target);
     if (!this.#hold(offsets.length * COMMAND_BYTES)) throw busy();
     return offsets;

@@ -1,11 +1,12 @@
 // Hot path: per reply. Writes replies as JSON, and messages as server-sent events.
 
 import { type ByteWriter, utf8 } from './byte-writer.ts';
+import { upstashError } from './command-rules.ts';
 import { ARRAY, BULK, ERROR, INTEGER, type RespValues, STATUS } from './resp-values.ts';
 
 const BASE64 = utf8('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/');
-/** Programs look for the longer text of Redis and Upstash. */
-const NO_SCRIPT = 'NOSCRIPT No matching script.';
+const LF = 0x0a;
+const CR = 0x0d;
 const PADDING = 0x3d;
 /** Longer text is checked in pieces, because the check needs the heap. */
 const PIECE_BYTES = 64 * 1024;
@@ -31,9 +32,8 @@ export function writeResult(
     bytes[at + 3] === 0x0d;
   out.ascii(isError ? '{"error":' : '{"result":');
   if (bytes[at] === ARRAY) writeArray(out, replies, at, isBase64);
-  else if (isError && replies.textAt(at) === NO_SCRIPT)
-    out.ascii(`"${NO_SCRIPT} Please use EVAL."`);
-  else writeSingle(out, replies, at, isBase64 && !isError && !isOk);
+  else if (isError) out.append(utf8(JSON.stringify(upstashError(replies.textAt(at)))));
+  else writeSingle(out, replies, at, isBase64 && !isOk);
   out.ascii('}');
 }
 
@@ -119,20 +119,23 @@ function writeUnicode(out: ByteWriter, from: Uint8Array): void {
   }
 }
 
-/** Writes a message, a confirmation or a line of MONITOR. Line breaks are escaped: they would cut the event, or forge another. */
+/**
+ * Writes a message, a confirmation or a line of MONITOR. A line break would cut the event, or forge another. So a payload that has one
+ * becomes a string of JSON, which Upstash's client decodes. In a name, line breaks are only escaped.
+ */
 export function writeEvent(out: ByteWriter, replies: RespValues, at: number): void {
   const fields = replies.bytes[at] === ARRAY ? replies.elementsAt(at) : [at];
   for (const field of fields) {
     out.ascii(field === fields[0] ? 'data: ' : ',');
     const bytes = replies.contentAt(field);
-    let start = 0;
-    for (let i = 0; i < bytes.length; i++) {
-      if (bytes[i] !== 0x0a && bytes[i] !== 0x0d) continue;
-      out.append(bytes, start, i);
-      out.ascii(IN_JSON[bytes[i]]);
-      start = i + 1;
+    if (!bytes.includes(LF) && !bytes.includes(CR)) out.append(bytes);
+    else if (field === fields.at(-1)) writeSingle(out, replies, field, false);
+    else {
+      for (const [i, byte] of bytes.entries()) {
+        if (byte === LF || byte === CR) out.ascii(IN_JSON[byte]);
+        else out.append(bytes, i, i + 1);
+      }
     }
-    out.append(bytes, start);
   }
   out.ascii('\n\n');
 }

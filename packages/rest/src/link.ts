@@ -64,7 +64,8 @@ export class Link {
     const { replies } = this;
     if (this.#start === 0) return;
     const rest = replies.bytes.subarray(this.#start, replies.length);
-    replies.clear();
+    if (rest.length === 0) replies.release();
+    else replies.clear();
     replies.append(rest);
     this.#start = 0;
   }

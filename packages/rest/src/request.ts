@@ -6,12 +6,19 @@ import { Refusal } from './limits.ts';
 export type Route =
   | { readonly kind: 'command' | 'pipeline' | 'multi-exec' }
   /** The body stands between `args` and `options`. */
-  | { readonly kind: 'path'; readonly args: Uint8Array[]; readonly options: Uint8Array[] }
+  | {
+      readonly kind: 'path';
+      readonly args: Uint8Array[];
+      readonly options: Uint8Array[];
+      /** Whether an empty body or a trailing slash stands for an empty argument. */
+      readonly emptyValue: 'given' | 'if-needed' | 'never';
+    }
   | { readonly kind: 'events'; readonly args: (string | Uint8Array)[] };
 
 export type Format = 'json' | 'base64' | 'resp2';
 
 const TOKEN_PARAMETER = '_token=';
+const SCRIPT = /^(eval|fcall)/i;
 const BEARER = /^bearer +/i;
 const USUAL_ROUTES = new Map<string, Route>([
   ['/', { kind: 'command' }],
@@ -28,11 +35,11 @@ export function tokenOf({ url = '', headers }: RestRequest): string {
   return unescaped(pair?.slice(TOKEN_PARAMETER.length) ?? '');
 }
 
-export function routeOf({ url = '/' }: RestRequest): Route {
-  return USUAL_ROUTES.get(url) ?? parseRoute(url);
+export function routeOf({ url = '/', method = 'POST' }: RestRequest): Route {
+  return USUAL_ROUTES.get(url) ?? parseRoute(url, method === 'POST' || method === 'PUT');
 }
 
-function parseRoute(url: string): Route {
+function parseRoute(url: string, hasBody: boolean): Route {
   const segments = url.split('?', 1)[0].replace(/^\/+/, '').split('/');
   const pairs = pairsOf(url).filter((one) => !one.startsWith(TOKEN_PARAMETER));
   const name = segments[0].toLowerCase();
@@ -47,7 +54,15 @@ function parseRoute(url: string): Route {
   const options = pairs
     .filter(Boolean)
     .flatMap((pair) => pair.replaceAll('+', ' ').split(/=(.*)/s, 2));
-  return usual ?? { kind: 'path', args: segments.map(bytesOf), options: options.map(bytesOf) };
+  if (usual !== undefined) return usual;
+  const hasSlash = segments.length > 1 && segments.at(-1) === '';
+  const args = (hasSlash ? segments.slice(0, -1) : segments).map(bytesOf);
+  // A script has run before it returns an error about arguments.
+  const mayBeEmpty = (hasSlash || (hasBody && args.length > 1)) && !SCRIPT.test(unescaped(name));
+  // SET would take an option for its value, and scripts have no fixed number of arguments.
+  const isGiven = name === 'set' ? mayBeEmpty && args.length === 2 : hasSlash && SCRIPT.test(name);
+  const emptyValue = isGiven ? 'given' : mayBeEmpty ? 'if-needed' : 'never';
+  return { kind: 'path', args, options: options.map(bytesOf), emptyValue };
 }
 
 export function formatOf({ headers }: RestRequest): Format {

@@ -1,14 +1,13 @@
 // Upstash's SCAN has the option WITHTYPE, which puts its type after each key.
 
-import { wordsOf } from './command-rules.ts';
+import { typeOptionAt, wordsOf } from './command-rules.ts';
 import type { Link, Steps } from './link.ts';
 import { ARRAY, ERROR, RespValues } from './resp-values.ts';
 
 /** The arguments of a SCAN without that option; null if it has none. */
 export function withoutTypeOption(commands: RespValues, at: number): Uint8Array[] | null {
   const words = wordsOf(commands, at);
-  // The other options have one value each.
-  const index = words.findIndex((word, i) => word === 'withtype' && i % 2 === 0);
+  const index = typeOptionAt(words);
   if (index < 0 || words.length < commands.countAt(at)) return null;
   return commands
     .elementsAt(at)

@@ -1,10 +1,10 @@
 // Hot path: per request. The requests of one HTTP connection run one after the other, as one client of the server.
 
-import { type Grant, grantOf, originHeaders } from './access.ts';
+import { type Grant, grantOf, originHeaders, tokenRefusal } from './access.ts';
 import { Batch, type Shared } from './batch.ts';
 import { ByteWriter, NO_BYTES, utf8 } from './byte-writer.ts';
 import { readOnlyError, wordsOf } from './command-rules.ts';
-import type { RestBackend, RestPipe, RestRequest, RestResponder } from './contract.ts';
+import type { RestBackend, RestPipe, RestRequest, RestResponder, UserTokens } from './contract.ts';
 import { type Admission, Exchange, refuse, tooLarge } from './exchange.ts';
 import { writeEvent } from './json-replies.ts';
 import { BODY_BYTES_MAX, Refusal } from './limits.ts';
@@ -78,7 +78,15 @@ export class Session implements RestSession {
       }
       const grant = grantOf(tokenOf(request), options);
       if (Number(request.headers['content-length']) > BODY_BYTES_MAX) throw tooLarge();
-      return { grant, route: routeOf(request), format: formatOf(request), headers, responder };
+      const isHead = request.method === 'HEAD';
+      return {
+        grant,
+        route: routeOf(request),
+        format: formatOf(request),
+        isHead,
+        headers,
+        responder,
+      };
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       refuse(responder, headers, error);
@@ -104,17 +112,23 @@ export class Session implements RestSession {
 
   *#serve(exchange: Exchange): Steps {
     if (exchange.isAnswered) return;
-    const { route, grant } = exchange.admission;
+    const { route, grant, isHead } = exchange.admission;
     const commands = this.#commands;
     try {
       if (route.kind === 'events') return yield* this.#stream(exchange, route.args);
       const offsets = exchange.readCommands(commands);
       if (offsets.length === 1 && asksForToken(commands)) return yield* this.#issueToken(exchange);
       const link = yield* this.#logIn(grant);
-      const batch = new Batch(this.#shared, link, commands, grant.isReadOnly);
+      const batch = new Batch(this.#shared, link, commands, grant, isHead);
       const running =
         route.kind === 'multi-exec' ? batch.asTransaction(offsets) : batch.inOrder(offsets);
-      exchange.succeed(link.replies, yield* running);
+      let results = yield* running;
+      if (route.kind === 'path' && exchange.mayLackValue && lacksArgument(link, results[0])) {
+        commands.clear();
+        commands.addCommand([...route.args, NO_BYTES, ...route.options]);
+        results = yield* batch.inOrder([0]);
+      }
+      exchange.succeed(link.replies, results);
     } catch (error) {
       // The state of the link is unknown.
       this.#dropLink();
@@ -151,11 +165,10 @@ export class Session implements RestSession {
 
   *#issueToken(exchange: Exchange): Steps {
     const { grant } = exchange.admission;
-    const { userTokens } = this.#shared.options;
-    if (userTokens === undefined) throw new Refusal(400, 'ERR ACL RESTTOKEN needs a port for HTTP');
-    // Any other token could get that of a user without a password.
-    if (grant.isReadOnly || grant.login !== null)
-      throw new Refusal(400, 'NOPERM ACL RESTTOKEN needs the main token');
+    const { options } = this.#shared;
+    const refusal = tokenRefusal('RESTTOKEN', grant, options);
+    if (refusal !== null) throw new Refusal(400, refusal);
+    const userTokens = options.userTokens as UserTokens;
     const commands = this.#commands;
     const login = new RespValues();
     login.addCommand([
@@ -190,7 +203,7 @@ export class Session implements RestSession {
       link.compact();
       if (out.length > 0) events.write(out.view());
       else yield;
-      out.clear();
+      out.release();
     }
     this.#dropLink();
     events.close();
@@ -201,6 +214,11 @@ function checkLogin({ replies }: Link, [reply]: readonly number[]): void {
   // A server that lacks AUTH quotes its arguments.
   const error = replies.errorAt(reply)?.split(', with args')[0];
   if (error !== undefined) throw new Refusal(/^(WRONGPASS|NOAUTH)/.test(error) ? 401 : 503, error);
+}
+
+/** The command has not run then. */
+function lacksArgument({ replies }: Link, reply: number): boolean {
+  return /^ERR wrong number of arguments for '/.test(replies.errorAt(reply) ?? '');
 }
 
 function asksForToken(commands: RespValues): boolean {

@@ -38,7 +38,7 @@ it('accepts a damaged body only if it is still a pipeline, and otherwise runs no
   const isList = (value, test) => Array.isArray(value) && value.length > 0 && value.every(test);
   const isValid = (text) => {
     try {
-      return isList(JSON.parse(text), (args) => isList(args, (one) => typeof one !== 'object'));
+      return isList(JSON.parse(text), Array.isArray);
     } catch {
       return false;
     }
@@ -54,8 +54,9 @@ it('accepts a damaged body only if it is still a pipeline, and otherwise runs no
       for (const [at, cut, added] of edits)
         text = text.slice(0, at % text.length) + added + text.slice((at % text.length) + cut);
       const { send, received } = scripted(ok);
-      expect([send('/pipeline', text).status, received.length > 0]).toEqual(
-        isValid(text) ? [200, true] : [400, false],
+      const isCommand = (args) => isList(args, (one) => typeof one !== 'object');
+      expect([send('/pipeline', text).status, received.length]).toEqual(
+        isValid(text) ? [200, JSON.parse(text).filter(isCommand).length] : [400, 0],
       );
     }),
     { numRuns: 1000 },
@@ -65,6 +66,11 @@ it('accepts a damaged body only if it is still a pipeline, and otherwise runs no
 it.each([
   ['/', '["INCRBY","n",9007199254740993]', ['INCRBY', 'n', '9007199254740993']],
   ['/', '["ECHO","\\ud83d"]', ['ECHO', '\ufffd']],
+  ['/', '["ECHO","\\udc00\\uD83D\\uDE00\\ud83d\\u0041"]', ['ECHO', '\ufffd😀\ufffdA']],
+  ['/get/k/', '', ['get', 'k']],
+  ['/set/k/', 'v', ['set', 'k', 'v']],
+  ['/set/k/', '', ['set', 'k', '']],
+  ['/set/k?NX', '', ['set', 'k', '', 'NX']],
   ['/set/a%2Fb/%C3%A9+100%', '', ['set', 'a/b', 'é+100%']],
   ['/set/k?EX=100&_token=t&NX', 'a body', ['set', 'k', 'a body', 'EX', '100', 'NX']],
   ['//pipeline/?_token=t', '[["PING"]]', ['PING']],
@@ -74,4 +80,24 @@ it.each([
   const { send, received } = scripted(ok);
   send(url, body);
   expect(received).toEqual([command]);
+});
+
+it('fails only the command with a wrong argument, and discards its transaction', () => {
+  fc.assert(
+    fc.property(fc.oneof(fc.constant(null), fc.array(fc.jsonValue()), fc.object()), (wrong) => {
+      const { send, received } = scripted(ok);
+      const commands = [['SET', 'a', 1], ['INCRBY', wrong, 'n'], [], ['PING']];
+      const error = expect.stringMatching(wrong === null ? /^ERR null args/ : /^ERR unsupported/);
+      expect([send('/multi-exec', commands).status, send('/', commands[1]).status]).toEqual([
+        400, 400,
+      ]);
+      expect(JSON.parse(send('/pipeline', commands).text)).toEqual([
+        { result: 'OK' },
+        { error },
+        { error: 'ERR empty command' },
+        { result: 'OK' },
+      ]);
+      expect(received).toEqual([['SET', 'a', '1'], ['PING']]);
+    }),
+  );
 });

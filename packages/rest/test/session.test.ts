@@ -42,7 +42,7 @@ describe.each([1, 1000])('replies in chunks of %i bytes', (chunkBytes) => {
     disconnect();
     expect(response).toMatchObject({
       status: 200,
-      text: `data: subscribe,c,1\n\n${'data: message,c,a\\ndata: b\n\n'.repeat(2)}`,
+      text: `data: subscribe,c,1\n\n${'data: message,c,"a\\ndata: b"\n\n'.repeat(2)}`,
     });
   });
 });

@@ -54,6 +54,7 @@ export async function prepareRestPort(
             replies,
             clients.acceptWithToken,
             () => server.persistence.isEnding,
+            rest.outputOf(socket),
           ),
       };
       const security = config.isOn('slotmesh-rest-tls') ? certificates.context('clients') : null;

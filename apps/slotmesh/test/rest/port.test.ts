@@ -70,6 +70,58 @@ it('gives each token its rights, also on one connection, and shows none', async 
   expect(seen + rest.node.log().replace(/^UPSTASH_.*/gm, '')).not.toContain('-secret');
 });
 
+it('makes a token with ACL GENTOKEN that is the password of its user', async () => {
+  const rest = await startNode();
+  const [, [{ result: token }, pong]] = await post(rest, '/pipeline', [
+    ['ACL', 'GENTOKEN', 'app'],
+    ['PING'],
+  ]);
+  const as = async (path) => (await post({ ...rest, token }, path))[1];
+  expect([pong, (await as('/ping')).error]).toEqual([
+    { result: 'PONG' },
+    expect.stringMatching(/^WRONGPASS/),
+  ]);
+  await post(rest, '/', ['ACL', 'SETUSER', 'app', 'on', `>${token}`, '+@all']);
+  expect(await as('/acl/whoami')).toEqual({ result: 'app' });
+  expect((await as('/acl/gentoken/default')).error).toMatch(/^NOPERM/);
+});
+
+it('runs no write for HEAD, and takes a trailing slash, an empty body and line breaks', async () => {
+  const rest = await startNode();
+  const head = async (path) =>
+    (await fetch(`${rest.url}${path}?_token=${rest.token}`, { method: 'HEAD' })).status;
+  expect([await head('/incr/n'), await head('/get/n'), await head('/info')]).toEqual([
+    400, 200, 200,
+  ]);
+  const results = [];
+  for (const path of ['/get/n/', '/hset/h/f', '/hset/h/g/', '/hgetall/h/'])
+    results.push((await post(rest, path))[1].result);
+  expect(results).toEqual([null, 1, 1, ['f', '', 'g', '']]);
+  const redis = clientOf(rest);
+  const messages = await listen(redis, 'c');
+  const sent = ['data: "é\\n"\r\n\n', '\n\n\nDONE\n', 'a\\nb'];
+  for (const message of sent) await redis.publish('c', message);
+  await until('all arrive', () => messages.length === sent.length);
+  expect(messages).toEqual(sent);
+});
+
+it('counts unread responses in maxmemory-clients', async () => {
+  const rest = await startNode('--maxmemory-clients', '40mb');
+  for (let i = 0; i < 4; i++) await post(rest, `/set/${i}`, Buffer.alloc(15 * MIB, `${i}`));
+  for (let i = 0; i < 4; i++) await openStream(rest, `/get/${i}`);
+  await until('some are evicted', async () =>
+    /evicted_clients:[1-9]/.test(await rest.node.text('INFO', 'stats')),
+  );
+});
+
+it('closes stalled clients when all unsent output is too large, and serves the others', async () => {
+  const rest = await startNode();
+  await post(rest, '/set/k', Buffer.alloc(15 * MIB, 'a'));
+  for (let i = 0; i < 11; i++) await openStream(rest, `/getrange/k/${i}/-1`);
+  await until('the log tells', () => rest.node.log().includes('unsent output of all HTTP clients'));
+  expect((await post(rest, '/get/k'))[1].result).toHaveLength(15 * MIB);
+});
+
 it('fails and doubles no write at an orderly restart, if the client retries', async () => {
   const rest = await startNode('--save', '3600 1');
   const redis = clientOf(rest, {

@@ -9,6 +9,12 @@ interface Handler {
   onClosed(): void;
 }
 
+/** The responses that an HTTP connection has not sent yet. */
+export interface HttpOutput {
+  readonly unsentBytes: number;
+  abort(): void;
+}
+
 /** What a server or a proxy takes for the connection of a client. */
 class DirectConnection {
   readonly remoteAddress: string;
@@ -20,6 +26,7 @@ class DirectConnection {
   readonly #replies: RestPipe;
   readonly #handler: Handler;
   readonly #isStopping: () => boolean;
+  readonly #output: HttpOutput | undefined;
   /** The server has not got the last commands, and their request has had no effect. */
   #isUnbegun = false;
   #isInServer = false;
@@ -30,7 +37,9 @@ class DirectConnection {
     replies: RestPipe,
     accept: (connection: DirectConnection) => Handler,
     isStopping: () => boolean,
+    output: HttpOutput | undefined,
   ) {
+    this.#output = output;
     this.#isStopping = isStopping;
     this.remoteAddress = socket.remoteAddress ?? '';
     this.remotePort = socket.remotePort ?? 0;
@@ -41,11 +50,15 @@ class DirectConnection {
     this.#handler = accept(this);
   }
 
+  get relayedBytes(): number {
+    return this.#output?.unsentBytes ?? 0;
+  }
+
   /** A server must not be called while it writes. */
   send(bytes: Uint8Array, isUnbegun = false): void {
     this.#isUnbegun = isUnbegun;
     if (this.#isInServer) setImmediate((copy) => this.send(copy, isUnbegun), bytes.slice());
-    else if (isUnbegun && this.#isStopping()) this.destroy();
+    else if (isUnbegun && this.#isStopping()) this.end();
     else if (!this.#isClosed) {
       this.#isUnbegun = false;
       this.#handler.onData(bytes);
@@ -61,17 +74,19 @@ class DirectConnection {
     }
   }
 
+  /** A server that evicts this client expects the memory of its output to be free. */
   destroy(): void {
+    if (!this.#isClosed && this.relayedBytes > 0) this.#output?.abort();
+    this.end();
+  }
+
+  end(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     // The client tries again only after a network error.
     if (this.#isUnbegun) this.#socket.destroy();
     setImmediate(() => this.#handler.onClosed());
     this.#replies.close();
-  }
-
-  end(): void {
-    this.destroy();
   }
 
   setKeepAlive(idleMs: number): void {
@@ -89,11 +104,12 @@ export function connectDirectly(
   replies: RestPipe,
   accept: (connection: DirectConnection) => Handler,
   isStopping: () => boolean = () => false,
+  output?: HttpOutput,
 ): RestPipe {
-  const connection = new DirectConnection(socket, replies, accept, isStopping);
+  const connection = new DirectConnection(socket, replies, accept, isStopping, output);
   return {
     write: (bytes, isUnbegun) => connection.send(bytes, isUnbegun),
-    close: () => connection.destroy(),
+    close: () => connection.end(),
   };
 }
 

@@ -1,83 +1,85 @@
-// Hot path: per message. The response of a subscriber. One write is in flight, and later events wait off the heap.
+// Hot path: per message. The response of a subscriber. While a write is in flight, small events wait in a backlog off the heap.
 
 import type { ServerResponse } from 'node:http';
 import { ByteWriter, utf8 } from '../byte-writer.ts';
 import type { RestPipe } from '../contract.ts';
 import type { Budget } from '../limits.ts';
+import { SMALL_BYTES_MAX } from './unsent-output.ts';
 
 /** As the default of `client-output-buffer-limit pubsub`. */
-const BACKLOG_BYTES_MAX = 32 * 1024 * 1024;
+const UNREAD_BYTES_MAX = 32 * 1024 * 1024;
 const COMMENT = utf8(':\n\n');
 
-let lastCopy: WeakRef<Buffer> | undefined;
-
-/** All subscribers get a message in the same turn, and one copy of it is enough. */
-function sharedCopy(bytes: Uint8Array): Buffer {
-  const last = lastCopy?.deref();
-  if (last?.equals(bytes)) return last;
-  const copy = Buffer.from(bytes);
-  lastCopy = new WeakRef(copy);
-  return copy;
-}
+/** Writes bytes to the response, and calls `done` when the socket has taken them. */
+type Send = (bytes: Uint8Array, done: () => void) => void;
 
 export class EventStream implements RestPipe {
   readonly #response: ServerResponse;
   readonly #budget: Budget;
+  readonly #send: Send;
   readonly #onOverflow: () => void;
   readonly #backlog = new ByteWriter();
-  /** What the backlog holds of the budget, and what the write in flight has taken over from it. */
-  #heldBytes = 0;
-  #isWriting = false;
+  #inFlightBytes = 0;
   #isClosed = false;
 
-  constructor(response: ServerResponse, budget: Budget, onOverflow: () => void) {
+  constructor(response: ServerResponse, budget: Budget, send: Send, onOverflow: () => void) {
     this.#response = response;
     this.#budget = budget;
+    this.#send = send;
     this.#onOverflow = onOverflow;
+  }
+
+  get backlogBytes(): number {
+    return this.#backlog.length;
   }
 
   write(bytes: Uint8Array): void {
     if (this.#isClosed) return;
-    if (!this.#isWriting) this.#send(bytes);
-    else if (this.#hold(this.#heldBytes + bytes.length)) this.#backlog.append(bytes);
-    else {
-      this.#release();
-      this.#response.destroy();
-      this.#onOverflow();
-    }
+    const { length } = this.#backlog;
+    if (this.#inFlightBytes === 0) this.#write(bytes);
+    else if (this.#inFlightBytes + length + bytes.length > UNREAD_BYTES_MAX) this.#overflow();
+    else if (bytes.length > SMALL_BYTES_MAX) {
+      // In the backlog, each subscriber would have its own copy.
+      this.#writeBacklog();
+      this.#write(bytes);
+    } else if (this.#budget.resize(length, length + bytes.length)) this.#backlog.append(bytes);
+    else this.#overflow();
   }
 
   /** `fetch` and load balancers end a silent response, and Upstash's client never subscribes again. */
   keepAlive(): void {
-    if (!this.#isWriting) this.write(COMMENT);
+    if (this.#inFlightBytes === 0) this.write(COMMENT);
   }
 
   close(): void {
-    if (!this.#isClosed) this.#response.end(this.#backlog.view());
-    this.#release();
-  }
-
-  #hold(bytes: number): boolean {
-    if (bytes > BACKLOG_BYTES_MAX || !this.#budget.resize(this.#heldBytes, bytes)) return false;
-    this.#heldBytes = bytes;
-    return true;
-  }
-
-  #release(): void {
+    if (this.#isClosed) return;
+    this.#writeBacklog();
     this.#isClosed = true;
-    this.#backlog.clear();
-    this.#hold(0);
+    this.#response.end();
   }
 
-  #send(bytes: Uint8Array): void {
-    this.#isWriting = true;
-    this.#response.write(sharedCopy(bytes), this.#written);
+  #overflow(): void {
+    this.#isClosed = true;
+    this.#clearBacklog();
+    this.#onOverflow();
   }
 
-  readonly #written = (): void => {
-    this.#isWriting = false;
-    this.#hold(this.#backlog.length);
-    if (this.#backlog.length > 0) this.#send(this.#backlog.view());
+  #clearBacklog(): void {
+    this.#budget.resize(this.#backlog.length, 0);
     this.#backlog.clear();
-  };
+  }
+
+  #writeBacklog(): void {
+    if (this.#backlog.length > 0) this.#write(this.#backlog.view());
+    this.#clearBacklog();
+  }
+
+  #write(bytes: Uint8Array): void {
+    const { length } = bytes;
+    this.#inFlightBytes += length;
+    this.#send(bytes, () => {
+      this.#inFlightBytes -= length;
+      if (this.#inFlightBytes === 0) this.#writeBacklog();
+    });
+  }
 }

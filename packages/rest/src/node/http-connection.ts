@@ -8,6 +8,7 @@ import { tokenOf } from '../request.ts';
 import type { RestSession } from '../session.ts';
 import { EventStream } from './event-stream.ts';
 import type { TokenWatch } from './token-watch.ts';
+import { HeldOutput, SMALL_BYTES_MAX, type UnsentOutput } from './unsent-output.ts';
 
 export const TICK_MS = 5000;
 /** For the first request with a valid token. */
@@ -16,11 +17,10 @@ const LOGIN_MS_MAX = 15_000;
 const IDLE_MS_MAX = 620_000;
 /** Requests that a client sends before it has read the earlier responses. */
 const PIPELINED_MAX = 128;
-/** A shorter body leaves as a string, in one piece with the headers. */
-const STRING_BYTES_MAX = 16 * 1024;
 
 export interface ConnectionOwner {
   readonly eventBudget: Budget;
+  readonly unsent: UnsentOutput;
   readonly tokens: TokenWatch;
   readonly isDraining: boolean;
   warn(message: string): void;
@@ -35,6 +35,9 @@ export class HttpConnection {
   readonly #owner: ConnectionOwner;
   /** The first one is being served. */
   readonly #requests: (readonly [IncomingMessage, ServerResponse])[] = [];
+  readonly #held = new HeldOutput(() =>
+    this.#cutOff('the unsent output of all HTTP clients is too large'),
+  );
   #events: EventStream | null = null;
   #unwatchToken: (() => void) | null = null;
   #leftMs = LOGIN_MS_MAX;
@@ -49,6 +52,22 @@ export class HttpConnection {
 
   get isIdle(): boolean {
     return this.hasToken && this.#requests.length === 0;
+  }
+
+  /** The memory of the output that the socket has not taken yet. */
+  get unsentBytes(): number {
+    return this.#held.bytes + (this.#events?.backlogBytes ?? 0);
+  }
+
+  /** Closes the socket, and drops the unsent output. */
+  abort(): void {
+    this.#owner.unsent.release(this.#held);
+    this.socket.destroy();
+  }
+
+  #cutOff(reason: string): void {
+    this.#owner.warn(`Closing the HTTP client at ${this.socket.remoteAddress}: ${reason}`);
+    this.abort();
   }
 
   add(request: IncomingMessage, response: ServerResponse): void {
@@ -70,7 +89,7 @@ export class HttpConnection {
     this.#leftMs = IDLE_MS_MAX;
     request.on('data', body.write).on('end', () => {
       if (!response.headersSent) this.#leftMs = Number.POSITIVE_INFINITY;
-      body.close();
+      this.#owner.unsent.whenRoom(body.close);
     });
   }
 
@@ -84,21 +103,35 @@ export class HttpConnection {
     headers.push('content-length', String(bytes.length));
     if (this.#owner.isDraining) headers.push('connection', 'close');
     response.writeHead(status, headers);
-    if (bytes.length > STRING_BYTES_MAX) response.end(Buffer.from(bytes));
-    else
-      response.end(
-        Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1'),
-        'latin1',
-      );
+    if (bytes.length > SMALL_BYTES_MAX) {
+      this.#send(response, bytes);
+      response.end();
+      return;
+    }
+    // A string leaves in one piece with the headers.
+    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+    response.end(text, 'latin1');
+  }
+
+  #send(response: ServerResponse, bytes: Uint8Array, done?: () => void): void {
+    const { unsent } = this.#owner;
+    if (this.socket.destroyed) return;
+    if (bytes.length <= SMALL_BYTES_MAX) response.write(Buffer.from(bytes), done);
+    else {
+      response.write(unsent.hold(this.#held, bytes), () => {
+        unsent.sent(this.#held);
+        done?.();
+      });
+    }
   }
 
   #stream(response: ServerResponse, headers: string[]): RestPipe {
-    const { remoteAddress } = this.socket;
     response.writeHead(200, [...headers, 'connection', 'close']);
-    this.#events = new EventStream(response, this.#owner.eventBudget, () =>
-      this.#owner.warn(
-        `Closing the HTTP subscriber at ${remoteAddress}: it leaves too many messages unread`,
-      ),
+    this.#events = new EventStream(
+      response,
+      this.#owner.eventBudget,
+      (bytes, done) => this.#send(response, bytes, done),
+      () => this.#cutOff('it leaves too many messages unread'),
     );
     if (response.req.method === 'HEAD') this.#events.close();
     else if (!this.#isClosed)

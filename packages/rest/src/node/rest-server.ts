@@ -5,8 +5,10 @@ import type { Socket } from 'node:net';
 import type { RestBackend, RestOptions } from '../contract.ts';
 import { RestGateway } from '../gateway.ts';
 import { Budget } from '../limits.ts';
+import type { HttpOutput } from './backends.ts';
 import { type ConnectionOwner, HttpConnection, TICK_MS } from './http-connection.ts';
 import { TokenWatch } from './token-watch.ts';
+import { UnsentOutput } from './unsent-output.ts';
 import { userTokensOf } from './user-tokens.ts';
 
 /** The URL counts too, and may have a whole command. */
@@ -28,6 +30,7 @@ interface Handshaker {
 /** Serves the connections of any number of listeners. */
 export class RestServer implements ConnectionOwner {
   readonly eventBudget: Budget = new Budget();
+  readonly unsent: UnsentOutput = new UnsentOutput();
   readonly warn: (message: string) => void;
   readonly tokens: TokenWatch;
   isDraining = false;
@@ -69,6 +72,11 @@ export class RestServer implements ConnectionOwner {
     else tls.handshake(socket, { secured, failed: () => connection.close() });
   }
 
+  /** For `connectDirectly`, with a socket that {@link accept} has taken. */
+  outputOf(socket: Socket): HttpOutput | undefined {
+    return this.#bySocket.get(socket);
+  }
+
   /** In place of {@link accept}: a server that the caller lets listen, and closes. */
   createHttpServer(backend: RestBackend, identity?: { cert: string; key: string }): Server {
     const serve = (request: IncomingMessage, response: ServerResponse): void => {
@@ -102,6 +110,7 @@ export class RestServer implements ConnectionOwner {
       this.#connections.delete(connection);
       this.#strangers.delete(connection);
       connection.close();
+      connection.abort();
     });
     return connection;
   }

@@ -1,6 +1,7 @@
 // Ends the streams of a user's token when its login is no longer valid. A server keeps connections that have logged in, and a
 // subscriber cannot send AUTH. So each token with a stream logs in regularly, as another client in the same process.
 
+import { loginOf } from '../access.ts';
 import type { RestBackend, UserTokens } from '../contract.ts';
 import { Refusal } from '../limits.ts';
 import { Link, type Steps } from '../link.ts';
@@ -33,7 +34,7 @@ export class TokenWatch {
 
   /** Returns the function that ends the watch. Null if the token is not a user's. */
   add(token: string, subscriber: Subscriber): (() => void) | null {
-    const login = this.#otherTokens.includes(token) ? null : this.#userTokens.open(token);
+    const login = this.#otherTokens.includes(token) ? null : loginOf(token, this.#userTokens);
     if (!login) return null;
     const watched: WatchedToken = this.#byToken.get(token) ?? {
       login,

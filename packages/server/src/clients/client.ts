@@ -413,7 +413,7 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
     const limits = this.#owner.outputLimits(this.session);
     const { hardBytes } = limits;
     this.#reply.lengthMax = hardBytes > 0 ? hardBytes : Number.POSITIVE_INFINITY;
-    const { unsentBytes } = this.connection;
+    const { unsentBytes } = this;
     const waitingBytes =
       unsentBytes > 0
         ? unsentBytes + this.#outputLength
@@ -464,8 +464,12 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
   get inputBytes(): number {
     return this.#decoder.buffered + this.#kept.length;
   }
+  /** Output that the connection has taken, and that is still in this process. */
+  get unsentBytes(): number {
+    return this.connection.unsentBytes + (this.connection.relayedBytes ?? 0);
+  }
   get outputBytes(): number {
-    return this.connection.unsentBytes + this.#held.length;
+    return this.unsentBytes + this.#held.length;
   }
   get descriptor(): number {
     return -1;
@@ -492,7 +496,7 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
   idleMs(nowMs: number): number {
     const { unsentBytes } = this.connection;
     const hasTraffic = this.#chunks !== this.#chunksSeen || unsentBytes !== this.#unsentSeen;
-    if (hasTraffic || this.#held.isWaiting) {
+    if (hasTraffic || this.#held.isWaiting || this.connection.relayedBytes) {
       this.#chunksSeen = this.#chunks;
       this.#unsentSeen = unsentBytes;
       this.#activeMs = nowMs;

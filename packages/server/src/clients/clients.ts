@@ -322,7 +322,7 @@ export class Clients implements ClientOwner {
     const timeoutMs = this.#parts.config.number('timeout') * 1000;
     for (const client of this.#clients) {
       client.shrink();
-      if (client.connection.unsentBytes > 0 && client.checkOutput()) continue;
+      if (client.unsentBytes > 0 && client.checkOutput()) continue;
       const idleMs = client.idleMs(nowMs);
       if (timeoutMs === 0 || idleMs <= timeoutMs || isNeverIdle(client.session)) continue;
       this.#parts.log.verbose('Closing idle client');

@@ -129,6 +129,8 @@ export interface Connection {
   readonly isThreaded?: boolean;
   /** Bytes written that the system has not taken yet. While this is 0, the memory of everything written is free again. */
   readonly unsentBytes: number;
+  /** Unsent output that the host has converted, as to HTTP. It counts in the limits, and delays no write. @internal */
+  readonly relayedBytes?: number;
   /** Hands bytes to the system. They must not change while {@link unsentBytes} is above 0. */
   write(bytes: Uint8Array): void;
   /**

@@ -2,6 +2,7 @@
 // connections are woken to send them. Names are bytes; a name that is passed as a string has a character per byte.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { ReplyWriter } from '@slotmesh/resp';
 import { latin1, latin1Bytes } from '../../bytes/bytes.ts';
 import { NONE } from '../../names/columns.ts';
 import { ClientsByName, type NameMemory } from '../../sessions/clients-by-name.ts';
@@ -17,6 +18,9 @@ const WORDS = {
   patterns: { begins: 'psubscribe', ends: 'punsubscribe' },
 } as const;
 
+/** All subscribers share one copy of a message of this size. */
+const SHARED_BYTES_MIN = 16 * 1024;
+
 /** Chooses the subscribers that get a message. */
 export interface Audience {
   /** Called before each delivery. */
@@ -31,6 +35,8 @@ export class PubSub {
   readonly tables: Readonly<Record<SubscriptionKind, ClientsByName>>;
   readonly #pushes: Pushes;
   readonly #matcher: PatternMatcher;
+  /** The large message that is being published, as a bulk string. */
+  #sharedBulk: Uint8Array | null = null;
 
   constructor(pushes: Pushes, memory: NameMemory) {
     this.#pushes = pushes;
@@ -193,11 +199,14 @@ export class PubSub {
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array, audience?: Audience): number {
     const table = this.tables[kindOf(sharded)];
     let count = 0;
+    this.#sharedBulk = null;
     table.visit(table.names.find(0, channel, 0, channel.length), (session) => {
       if (audience?.admits(session) !== false) this.#send(session, sharded, channel, message);
       count++;
     });
-    return sharded ? count : count + this.#publishToPatterns(channel, message, audience);
+    if (!sharded) count += this.#publishToPatterns(channel, message, audience);
+    this.#sharedBulk = null;
+    return count;
   }
 
   /** As {@link publish}, for one subscriber. @internal */
@@ -210,6 +219,7 @@ export class PubSub {
   ): void {
     const table = this.tables[kindOf(sharded)];
     const pair = table.pairOf(session, table.names.find(0, channel, 0, channel.length));
+    this.#sharedBulk = null;
     if (pair !== NONE && audience.admits(session)) this.#send(session, sharded, channel, message);
     if (sharded) return;
     const { patterns } = this.tables;
@@ -227,7 +237,7 @@ export class PubSub {
     reply.push(3);
     reply.text(sharded ? 'smessage' : 'message');
     reply.bulk(channel);
-    reply.bulk(message);
+    this.#writePayload(reply, message);
   }
 
   #sendMatch(
@@ -241,7 +251,21 @@ export class PubSub {
     reply.text('pmessage');
     reply.bulk(pattern);
     reply.bulk(channel);
-    reply.bulk(message);
+    this.#writePayload(reply, message);
+  }
+
+  #writePayload(reply: ReplyWriter, message: Uint8Array): void {
+    // Only a copy makes the writer enforce its limit.
+    if (message.length < SHARED_BYTES_MIN || reply.length > reply.lengthMax) {
+      reply.bulk(message);
+      return;
+    }
+    if (this.#sharedBulk === null) {
+      const writer = new ReplyWriter();
+      writer.bulk(message);
+      this.#sharedBulk = writer.take();
+    }
+    reply.shared(this.#sharedBulk);
   }
 
   /** How many deliveries {@link publish} would make. */
