@@ -15,6 +15,7 @@ import { post } from './support.ts';
 const LIBRARY = `#!lua name=lib
 redis.register_function('run', function(keys, args) return redis.call(args[1], keys[1]) end)`;
 const STREAM = 'XADD k 1-1 f v; XADD k 2-1 f v; XADD k 3-1 f v';
+const LONG_STREAM = `EVAL for\ti=1,150\tdo\tredis.call('XADD',KEYS[1],i,'f','v')end 1 k`;
 const DOCUMENT = 'JSON.SET k $ {"a":1,"b":{"a":2}}';
 const error = (text) => expect.stringContaining(text);
 
@@ -27,7 +28,9 @@ const VARIANTS = [
   ['SET k v; FCALL_RO run 1 k GET', error('write flag'), 'v'],
   ['FCALL_RO run 1 k INCR', error('write flag'), error('not allowed from read-only')],
   ['HSET k f v; HEXPIREAT k 1800000000000 FIELDS 1 f', error('invalid expire'), [1]],
-  [`${STREAM}; XTRIM k MAXLEN ~ 1`, 0, 2],
+  [`${STREAM}; XTRIM k MAXLEN ~ 1`, 0, 0],
+  [`${LONG_STREAM}; XTRIM k MAXLEN ~ 51`, 0, 0],
+  [`${LONG_STREAM}; XTRIM k MAXLEN ~ 30`, 100, 120],
   [`${STREAM}; XTRIM k MAXLEN ~ 0 LIMIT 2`, 0, 2],
   [`${STREAM}; XTRIM k MINID ~ 9 LIMIT 1 DELREF`, 0, 1],
   [`${STREAM}; XADD k MINID ~ 3 4-* f v; XLEN k`, 4, 2],
@@ -37,7 +40,13 @@ const VARIANTS = [
     1,
   ],
   ['ZADD k 1 a 2 b 3 c; ZRANGE k 0 -1 REV LIMIT 2 1', error('BYSCORE'), ['a']],
-  ['ZADD k 1 a; ZRANGESTORE k k 0 -1 LIMIT 1 1', error('BYSCORE'), error('BYSCORE')],
+  ['ZADD k 1 a 2 b 3 c; ZRANGESTORE k k 0 -1 REV LIMIT 1 2', error('BYSCORE'), 2],
+  ['ZADD k 1 a; ZRANGESTORE k k 0 -1 LIMIT 1 1', error('BYSCORE'), 0],
+  [`${DOCUMENT}; JSON.SET k $.c.d 1`, null, error('parent')],
+  [`${DOCUMENT}; JSON.SET k $.c.d 1 XX`, null, null],
+  [`${DOCUMENT}; JSON.SET k $.b.a 1 NX`, null, null],
+  [`${STREAM}; XINFO CONSUMERS k g`, error('NOGROUP'), []],
+  [`${STREAM}; XGROUP CREATE k g 1-1; XACKDEL k g IDS 2 1-1 2-1`, [-1, -1], [1, -1]],
 ];
 
 describe.each(['/pipeline', '/multi-exec'])('%s', (path) => {
@@ -63,6 +72,13 @@ describe.each(['/pipeline', '/multi-exec'])('%s', (path) => {
       await cluster.replicas[0].failover();
     }
   });
+});
+
+it('covers a small database with one SCAN that has a filter', async () => {
+  const server = forTest(await startServer({ rest: true }));
+  await server.call('MSET', ...Array.from({ length: 100 }, (_, i) => [`k${i}`, 1]).flat());
+  expect((await post(server.rest, '/scan/0/match/k7'))[1].result).toEqual(['0', ['k7']]);
+  expect((await server.call('SCAN', 0, 'MATCH', 'k7'))[0]).not.toBe('0');
 });
 
 it("writes the same JSON in Upstash's order of matches", async () => {

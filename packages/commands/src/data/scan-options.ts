@@ -9,6 +9,8 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR } from './errors.ts';
 import type { CollectedReplies } from './results/collected-replies.ts';
 
 const DEFAULT_COUNT = 10;
+/** Programs for Upstash expect one SCAN with a filter to cover a small database. */
+const UPSTASH_FILTER_COUNT = 1000;
 const NAMES_ONLY = [
   { word: 'NOVALUES', command: 'HSCAN' },
   { word: 'NOSCORES', command: 'ZSCAN' },
@@ -39,7 +41,7 @@ export function scanOptions(
     context.error(error);
     return null;
   };
-  let count = DEFAULT_COUNT;
+  let count = 0;
   let pattern: GlobPattern | null = null;
   let matchAt = -1;
   let slot = -1;
@@ -73,6 +75,8 @@ export function scanOptions(
       isNamesOnly = true;
     }
   }
+  const isFiltered = command === 'scan' && (matchAt >= 0 || type !== null);
+  count ||= isFiltered && context.isUpstash ? UPSTASH_FILTER_COUNT : DEFAULT_COUNT;
   return { count, pattern, patternAt: matchAt, slot, type, isNamesOnly };
 }
 

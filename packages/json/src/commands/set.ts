@@ -49,7 +49,11 @@ const set = defineCommand({
       storeDocument(key, json.text);
       return OK;
     }
-    return setBelowRoot(editBelowRoot(key, budget), path, json, condition) ? OK : null;
+    const document = editBelowRoot(key, budget);
+    if (setBelowRoot(document, path, json, condition)) return OK;
+    if (call.isUpstash && condition !== 'XX' && path.isSingular && lacksParent(document, path))
+      throw new CommandError('ERR the parent of the path does not exist, or is no object');
+    return null;
   },
 });
 
@@ -205,6 +209,10 @@ function findPlace(document: Document, path: Path): Place | null {
     segments: path.segments.slice(0, -1),
   });
   return parent && { parent, name: last };
+}
+
+function lacksParent(document: Document, path: Path): boolean {
+  return firstMatch(document, path) === null && findPlace(document, path)?.parent.kind !== 'object';
 }
 
 /** RedisJSON replies null, not an error, where a value would be too deep. */

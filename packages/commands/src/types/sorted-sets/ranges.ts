@@ -50,11 +50,17 @@ export function zrangestoreCommand(
   if (range === null) return;
   const sets = openForRead(context, args, 2);
   if (sets === null) return;
+  if (sets !== false) locate(range, sets, options);
+  if (context.isUpstash && options.kind === null && context.isPropagated) {
+    // Replicas refuse LIMIT with ranks, so they get the ranks that it has led to.
+    const isEmpty = sets === false || range.end <= range.start;
+    const command = context.propagateStart(args, 3);
+    command.integer(isEmpty ? 1 : range.start).integer(isEmpty ? 0 : range.end - 1);
+  }
   if (sets === false) {
     storeNothing(context, args, 1, reply);
     return;
   }
-  locate(range, sets, options);
   const result = beginResult(context);
   let more = range.start < range.end && sets.seek(range.start);
   for (let i = range.start; more && i < range.end; i++, more = sets.next()) {
@@ -111,8 +117,8 @@ function readOptions(
     else return SYNTAX_ERROR;
   }
   const kind = options.kind ?? 'rank';
-  // Upstash's ZRANGE also limits a range of ranks.
-  if (kind === 'rank' && (stores || !context.isUpstash)) {
+  // Upstash also limits a range of ranks.
+  if (kind === 'rank' && !context.isUpstash) {
     if (options.limit !== -1)
       return `${SYNTAX_ERROR}, LIMIT is only supported in combination with either BYSCORE or BYLEX`;
     options.offset = 0;

@@ -32,6 +32,8 @@ class TrimOptions {
   isByLength = false;
   isApproximate = false;
   limit: Int64 = 0;
+  /** MAXLEN trims only a stream with at least this many entries too many. */
+  excessMin = 0;
   /** Null if none is given, which means KEEPREF. */
   policy: ReferencePolicy | null = null;
   /** IDMP or IDMPAUTO. */
@@ -43,6 +45,7 @@ class TrimOptions {
   idMode: IdMode = 'automatic';
 }
 
+const UPSTASH_EXCESS_MIN = 100;
 const OPTIONS = new TrimOptions();
 const ID = new StreamId();
 
@@ -147,7 +150,8 @@ export function xtrimCommand(context: DataContext, args: Arguments, reply: Reply
 }
 
 function trim(context: DataContext, args: Arguments): number {
-  const { isByLength, lengthMax, minId, isApproximate, limit, policy } = OPTIONS;
+  const { isByLength, lengthMax, minId, isApproximate, limit, policy, excessMin } = OPTIONS;
+  if (excessMin > 0 && streamsOf(context).length - excessMin < lengthMax) return 0;
   const rule = { lengthMax, minId: isByLength ? null : minId, isApproximate, limit };
   if (policy === null || policy === 'KEEPREF') return streamsOf(context).trim(rule);
   return trimReferenced(context, args, policy, rule);
@@ -187,6 +191,7 @@ function readOptions(context: DataContext, args: Arguments, isAdd: boolean): boo
   options.mayCreate = true;
   options.policy = null;
   options.hasProducer = false;
+  options.excessMin = 0;
   let limit: Int64 | null = null;
   let i = 2;
   for (; i < args.count; i++) {
@@ -228,6 +233,8 @@ function readOptions(context: DataContext, args: Arguments, isAdd: boolean): boo
     // Upstash trims exactly, up to the limit. With a policy, replicas get the resulting length.
     options.isApproximate = false;
     options.policy ??= 'KEEPREF';
+    if (options.isByLength && limit === null && options.lengthMax > 0)
+      options.excessMin = UPSTASH_EXCESS_MIN;
   }
   return problem === null;
 }

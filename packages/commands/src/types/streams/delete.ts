@@ -56,10 +56,17 @@ function deleteEntries(
   reply.array(end - first);
   for (let i = first; i < end; i++) {
     idAt(context, args, i, ID);
-    if (acknowledges && !(findGroup(context, args, GROUP) && acknowledge(context, args, ID)))
+    const wasPending =
+      acknowledges && findGroup(context, args, GROUP) && acknowledge(context, args, ID);
+    // Upstash also deletes an entry that the group has acknowledged before.
+    if (
+      acknowledges &&
+      !wasPending &&
+      !(context.isUpstash && streams.groups.lastId.compare(ID) >= 0)
+    )
       reply.integer(NOT_FOUND);
     else if (!mayRemove(context, args, policy, ID)) reply.integer(STILL_REFERENCED);
-    else reply.integer(removeEntry(context, args, ID) || acknowledges ? DELETED : NOT_FOUND);
+    else reply.integer(removeEntry(context, args, ID) || wasPending ? DELETED : NOT_FOUND);
   }
   saveStream(context, args, KEY);
   if (streams.length < length) context.changed(args, KEY, KeyEventClass.stream, 'xdel');

@@ -208,7 +208,8 @@ export function xinfoConsumersCommand(
   const { groups } = streams;
   if (!findGroup(context, args, 3)) {
     const [group, key] = [printedOf(args, 3), printedOf(args, KEY)];
-    context.error(`NOGROUP No such consumer group '${group}' for key name '${key}'`);
+    if (context.isUpstash) reply.array(0);
+    else context.error(`NOGROUP No such consumer group '${group}' for key name '${key}'`);
     return;
   }
   reply.array(visibleConsumerCount(streams));
