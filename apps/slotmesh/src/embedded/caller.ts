@@ -6,6 +6,7 @@
 import type { GuestNode } from '@slotmesh/node';
 import { encodeCommand } from '@slotmesh/resp';
 import { type CommandArgument, encodedCommand } from '../in-process/argument.ts';
+import { CommandError } from '../in-process/command-error.ts';
 import { keepAlive } from '../in-process/keep-alive.ts';
 import type { DatabaseConnection, DatabaseReply } from './api.ts';
 import { type Call, DirectLink } from './direct-link.ts';
@@ -13,17 +14,19 @@ import { DatabaseError } from './errors.ts';
 import { Queue } from './queue.ts';
 import { checkServed } from './refusals.ts';
 import { encodeShortCommand } from './short-command.ts';
+import type { StoreConnection } from './store.ts';
 
 /** Replies come at once for this long, and then at the end of the turn. Otherwise a loop of awaited calls would starve timers and sockets. */
 const HURRY_MS = 1;
 /** Between two looks at a link that is behind. The server does not report when one kind of wait becomes another. */
 const POLL_MS = 1;
 
+const EXEC = encodeCommand(['EXEC']);
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 type Command = readonly (CommandArgument | bigint)[];
 
-export class Caller implements DatabaseConnection {
+export class Caller implements StoreConnection {
   readonly #node: GuestNode;
   readonly #isShared: boolean;
   readonly #onClosed: () => void;
@@ -57,14 +60,32 @@ export class Caller implements DatabaseConnection {
       if (this.#closed !== null) throw this.#closedError();
       const args = encodedCommand(command);
       checkServed(args, this.#isShared);
-      const call = { decode, resolve, reject };
-      if (this.#queue.length === 0 && !this.#mustWait) {
-        this.#send(encodeShortCommand(args) ?? encodeCommand(args), call);
-      } else {
-        if (this.#queue.length === 0) setTimeout(this.#sendQueued, POLL_MS);
-        this.#queue.push({ bytes: encodeCommand(args), call });
-      }
+      this.#submit(args, { decode, resolve, reject, upstash: null });
     });
+  }
+
+  callUpstash(commands: readonly (readonly string[])[]): Promise<(DatabaseReply | CommandError)[]> {
+    return new Promise((resolve, reject) => {
+      if (this.#closed !== null) throw this.#closedError();
+      const replies: (DatabaseReply | CommandError)[] = [];
+      const take = (reply: DatabaseReply | CommandError): void => {
+        if (replies.push(reply) === commands.length) resolve(replies);
+      };
+      const fail = (error: unknown): void =>
+        error instanceof CommandError ? take(error) : reject(error);
+      const first: Call = { decode: textOf, resolve: take, reject: fail, upstash: 'plain' };
+      const later: Call = commands[0][0] === 'MULTI' ? { ...first, upstash: 'queued' } : first;
+      for (const [i, args] of commands.entries()) this.#submit(args, i === 0 ? first : later);
+    });
+  }
+
+  #submit(args: readonly (string | Uint8Array)[], call: Call): void {
+    if (this.#queue.length === 0 && !this.#mustWait) {
+      this.#send(encodeShortCommand(args) ?? encodeCommand(args), call);
+      return;
+    }
+    if (this.#queue.length === 0) setTimeout(this.#sendQueued, POLL_MS);
+    this.#queue.push({ bytes: encodeCommand(args), call });
   }
 
   /** A blocked link is no reason to wait here: the shared caller leaves it, and on any other the server keeps the commands. */
@@ -89,7 +110,9 @@ export class Caller implements DatabaseConnection {
       call.reject(this.#closedError());
       return;
     }
-    link.send(bytes, call, this.#mayHurry());
+    // EXEC without MULTI gets an error, in the order of the replies.
+    const isStray = call.upstash === 'queued' && link.client.session.transaction === null;
+    link.send(isStray ? EXEC : bytes, call, this.#mayHurry());
     if (link.waiting > 0) this.#busyLinks.add(link);
   }
 

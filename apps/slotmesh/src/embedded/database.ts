@@ -1,6 +1,8 @@
 // What one `open` returns.
 
 import { fileURLToPath } from 'node:url';
+import { types } from 'node:util';
+import type { CommandArgument } from '../in-process/argument.ts';
 import { connectorOf, type StreamConnector } from '../in-process/connector.ts';
 import { keepAlive } from '../in-process/keep-alive.ts';
 import { shown } from '../in-process/shown.ts';
@@ -13,11 +15,15 @@ import type {
   Subscription,
 } from './api.ts';
 import { writeBackup } from './backup.ts';
+import { CallOrder } from './call-order.ts';
 import { closedError, DatabaseError } from './errors.ts';
 import { LOOPBACK } from './relay-ports.ts';
 import { Requester } from './requester.ts';
-import type { ConnectionKind, Store } from './store.ts';
+import type { ConnectionKind, Store, StoreConnection } from './store.ts';
 import { LastingSubscription, type SubscribeCommand } from './subscription.ts';
+import { waitAtMost } from './wait-at-most.ts';
+
+type Command = readonly (CommandArgument | bigint)[];
 
 export class OpenDatabase implements Database {
   readonly host: string = LOOPBACK;
@@ -34,6 +40,7 @@ export class OpenDatabase implements Database {
     },
   };
   readonly #requester: Requester;
+  readonly #order = new CallOrder();
   readonly #holderListeners = new Set<HolderListener>();
   /** Backups run one after the other, so an older copy never replaces a newer one. */
   #backups: Promise<unknown> = Promise.resolve();
@@ -48,11 +55,22 @@ export class OpenDatabase implements Database {
     this.#store = store;
     this.#port = port;
     this.#leave = leave;
-    this.#requester = new Requester(store, this);
     store.holderListeners?.add(this.#reportHolder);
     const shared = this.#addConnection('shared');
-    this.call = shared.call;
-    this.callBuffer = shared.callBuffer;
+    this.#requester = new Requester(shared, this.#order, this);
+    this.call = this.#inOrder(shared.call);
+    this.callBuffer = this.#inOrder(shared.callBuffer);
+  }
+
+  #inOrder<Method extends (...command: Command) => Promise<unknown>>(call: Method): Method {
+    const ordered = (...command: Command): Promise<unknown> => {
+      if (!this.#order.isHeld) return call(...command);
+      if (this.#closed !== null) return Promise.reject(closedError('database'));
+      // The caller may reuse its buffers.
+      const copy = command.map((one) => (types.isUint8Array(one) ? Buffer.from(one) : one));
+      return this.#order.run(() => call(...copy));
+    };
+    return ordered as Method;
   }
 
   get port(): number {
@@ -112,7 +130,11 @@ export class OpenDatabase implements Database {
     if (typeof path !== 'string' || path === '')
       throw new TypeError(`the folder must be a path or a file URL, not ${shown(folder)}`);
     this.#checkOpen();
-    const written = this.#backups.then(() => writeBackup(this.#store, path));
+    // The snapshot takes another connection, and must have the writes of earlier calls.
+    const earlier = this.call('PING').catch(() => undefined);
+    const written = Promise.all([earlier, this.#backups]).then(() =>
+      writeBackup(this.#store, path),
+    );
     this.#backups = written.catch(() => undefined);
     await written.catch((cause: Error) => {
       throw new DatabaseError(
@@ -145,7 +167,7 @@ export class OpenDatabase implements Database {
     if (this.#closed !== null || isOver) throw closedError('database', failure);
   }
 
-  #addConnection(kind: ConnectionKind): DatabaseConnection {
+  #addConnection(kind: ConnectionKind): StoreConnection {
     const connection = this.#store.connect(kind, () => this.#connections.delete(connection));
     this.#connections.add(connection);
     return connection;
@@ -157,8 +179,12 @@ export class OpenDatabase implements Database {
   }
 
   async #close(): Promise<void> {
+    if (this.#order.isHeld) {
+      const started = this.#order.run(() => Promise.resolve());
+      await waitAtMost(this.#store.closeMsMax, started);
+    }
     await Promise.all([...this.#connections].map((connection) => connection.close()));
-    await Promise.all([this.#requester.close(), this.#backups]);
+    await this.#backups;
     this.#store.holderListeners?.delete(this.#reportHolder);
     if (await this.#leave()) return;
     const message =

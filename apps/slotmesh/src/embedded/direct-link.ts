@@ -27,6 +27,8 @@ export interface Call {
   readonly decode: (bytes: Uint8Array) => unknown;
   readonly resolve: (reply: never) => void;
   readonly reject: (error: unknown) => void;
+  /** Set for a command with Upstash's variant. One that is `queued` must not run outside a transaction. */
+  readonly upstash: 'plain' | 'queued' | null;
 }
 
 export class DirectLink implements Connection {
@@ -40,6 +42,8 @@ export class DirectLink implements Connection {
   /** The position in the append-only file of the last write that has got its reply. */
   #answeredPosition = 0;
   #isWriteDue = false;
+  /** The last command was one of `db.rest`. */
+  #isUpstash = false;
   readonly #node: GuestNode;
   readonly #decoder = new ReplyDecoder({ limits: LIMITS });
   /** The decoder may have the beginning of a reply. */
@@ -75,6 +79,10 @@ export class DirectLink implements Connection {
    * one that waits only for its write to the file needs no turn of the event loop. */
   send(command: Uint8Array, call: Call, mayHurry: boolean): void {
     this.#calls.push(call);
+    if (this.#isUpstash !== (call.upstash !== null)) {
+      this.#isUpstash = !this.#isUpstash;
+      this.client.session.isUpstash = this.#isUpstash;
+    }
     this.#node.run(() => {
       this.client.onData(command);
       if (!mayHurry) return;

@@ -4,14 +4,13 @@ import { MemoryFiles, newDisk } from '@slotmesh/memory-host';
 import { GuestNode } from '@slotmesh/node';
 import { checkBackup, markAsDatabase } from '@slotmesh/node/internal';
 import type { Config } from '@slotmesh/server';
-import type { DatabaseConnection } from './api.ts';
 import { Caller } from './caller.ts';
 import { closedError } from './errors.ts';
 import type { CheckedOptions, Directives, Wishes } from './options.ts';
 import { startReadOnly } from './read-only.ts';
 import { RelayPorts } from './relay-ports.ts';
 import { ServerStream } from './server-stream.ts';
-import type { ConnectionKind, Store, StreamKind } from './store.ts';
+import type { ConnectionKind, Store, StoreConnection, StreamKind } from './store.ts';
 
 /** Between two looks at streams that are still working. */
 const POLL_MS = 1;
@@ -103,7 +102,7 @@ export class LocalStore implements Store {
     return this.node.server.config.number('shutdown-timeout') * 1000;
   }
 
-  connect(kind: ConnectionKind, onClosed: () => void): DatabaseConnection {
+  connect(kind: ConnectionKind, onClosed: () => void): StoreConnection {
     return new Caller(this.node, kind, onClosed);
   }
 

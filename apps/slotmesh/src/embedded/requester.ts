@@ -1,101 +1,93 @@
-// `db.rest`: the requests of `@upstash/redis` pass the same gateway as over HTTP, without a socket.
+// `db.rest`: the requests of `@upstash/redis` follow the rules of the HTTP gateway, and run in the queue of `db.call`.
 
-import type { Duplex } from 'node:stream';
-import type { RestSession } from '@slotmesh/rest';
-import { connectByStream, RestGateway } from '@slotmesh/rest/internal';
+import {
+  abortReason,
+  EMPTY_COMMAND,
+  NESTED_ARGUMENT,
+  NULL_ARGUMENT,
+  refusalOf,
+  typeOptionAt,
+  upstashError,
+} from '@slotmesh/rest/internal';
 import { CommandError } from '../in-process/command-error.ts';
 import type { Database, RestCall } from './api.ts';
+import type { CallOrder } from './call-order.ts';
 import { DatabaseError } from './errors.ts';
-import type { Store } from './store.ts';
-import { waitAtMost } from './wait-at-most.ts';
+import type { StoreConnection } from './store.ts';
 
-/** No request comes from outside, so it protects nothing. */
-const TOKEN = 'embedded';
-const HEADERS = { authorization: `Bearer ${TOKEN}` };
+/** The rules read no more words of a command, and no more characters of a word. */
+const WORDS_MAX = 16;
+const WORD_LENGTH_MAX = 64;
 
 type Subscriber = Pick<Database, 'subscribe' | 'psubscribe'>;
+type Answer = { readonly result: unknown } | { readonly error: string };
 
 export class Requester {
-  /** Resolves when the requests so far have their answers. They run in their order. */
-  #answered: Promise<unknown> = Promise.resolve();
-  readonly #store: Store;
+  readonly #connection: StoreConnection;
+  readonly #order: CallOrder;
   readonly #subscriber: Subscriber;
-  #gateway: RestGateway | null = null;
-  #open: { readonly session: RestSession; readonly stream: Duplex } | null = null;
-  #waitingCount = 0;
 
-  constructor(store: Store, subscriber: Subscriber) {
-    this.#store = store;
+  constructor(connection: StoreConnection, order: CallOrder, subscriber: Subscriber) {
+    this.#connection = connection;
+    this.#order = order;
     this.#subscriber = subscriber;
   }
 
   request(call: RestCall): Promise<unknown> {
     const [route = '', name = ''] = call.path ?? [];
-    const body = JSON.stringify(call.body ?? []);
-    const isSubscription = route === 'subscribe' || route === 'psubscribe';
-    if (!isSubscription && !['', 'pipeline', 'multi-exec'].includes(route))
+    const { body = [] } = call;
+    if (route === 'subscribe' || route === 'psubscribe')
+      return this.#order.runAlone(() => this.#subscribe(route, name, call));
+    if (route === '') return this.#inOrder([commandOf(body)]).then(([answer]) => answer);
+    if (route !== 'pipeline' && route !== 'multi-exec')
       throw new DatabaseError('UNSUPPORTED', `db.rest does not serve /${route}`);
-    this.#waitingCount++;
-    const answer = this.#answered.then(() =>
-      isSubscription ? this.#subscribe(route, name, call) : this.#send(route, body),
-    );
-    this.#answered = answer.then(this.#noteAnswer, this.#noteAnswer);
-    return answer;
-  }
-
-  /** An open stream would keep the process alive. */
-  readonly #noteAnswer = (): void => {
-    if (--this.#waitingCount === 0)
-      setImmediate(() => this.#waitingCount > 0 || this.#disconnect());
-  };
-
-  /** Waits for earlier requests, but not for ever. */
-  async close(): Promise<void> {
-    await waitAtMost(this.#store.closeMsMax, this.#answered);
-    this.#disconnect();
-  }
-
-  #disconnect(): void {
-    const open = this.#open;
-    this.#open = null;
-    open?.session.close();
-    open?.stream.destroy();
-  }
-
-  async #connect(): Promise<RestSession> {
-    this.#disconnect();
-    const stream = await this.#store.stream('trusted');
-    this.#gateway ??= new RestGateway({ token: TOKEN });
-    const session = this.#gateway.openSession({
-      connect: (replies) => connectByStream(stream, replies),
-    });
-    this.#open = { session, stream };
-    return session;
-  }
-
-  async #send(route: string, body: string): Promise<unknown> {
-    const session = this.#open?.stream.readable ? this.#open.session : await this.#connect();
-    const [status, text] = await new Promise<[number, string]>((resolve) => {
-      const pipe = session.request(
-        { url: `/${route}`, headers: HEADERS },
-        {
-          respond: (code, _headers, bytes) => resolve([code, Buffer.from(bytes).toString()]),
-          stream: () => {
-            throw new Error(`/${route} has no events`);
-          },
-        },
-      );
-      pipe?.write(Buffer.from(body));
-      pipe?.close();
-    });
-    const answer = JSON.parse(text);
-    if (status === 503) throw new DatabaseError('NO_REPLY', answer.error, this.#store.failure);
     // The client takes the answer to a batch for an array, and makes its own error of any other.
-    if (status === 200 || route === '') return answer;
-    throw new CommandError(answer.error.split(' ', 1)[0], answer.error);
+    if (!Array.isArray(body) || body.length === 0)
+      throw errorOf('ERR expected an array of commands');
+    const commands = body.map(commandOf);
+    return route === 'pipeline' ? this.#inOrder(commands) : this.#asTransaction(commands);
   }
 
-  /** Not through the gateway, whose stream would end at a takeover. */
+  #run(commands: readonly (readonly string[])[]): Promise<unknown[]> {
+    if (commands.length === 0) return Promise.resolve([]);
+    return this.#order.run(() => this.#connection.callUpstash(commands));
+  }
+
+  async #inOrder(commands: readonly (string[] | Answer)[]): Promise<Answer[]> {
+    const sent: string[][] = [];
+    /** The indexes of SCAN with WITHTYPE among them. */
+    const typed: number[] = [];
+    const steps = commands.map((command) => {
+      if (!Array.isArray(command)) return command;
+      const name = wordOf(command[0]);
+      // Upstash accepts UNLINK without a key.
+      if (name === 'unlink' && command.length === 1) return { result: 0 };
+      const typeAt = name === 'scan' ? typeOptionAt(wordsOf(command)) : -1;
+      if (typeAt >= 0) typed.push(sent.length);
+      return sent.push(typeAt < 0 ? command : command.toSpliced(typeAt, 1)) - 1;
+    });
+    const replies = await this.#run(sent);
+    for (const at of typed) replies[at] = await this.#withTypes(replies[at]);
+    return steps.map((step) => (typeof step === 'number' ? answerOf(replies[step]) : step));
+  }
+
+  async #withTypes(scan: unknown): Promise<unknown> {
+    if (scan instanceof Error) return scan;
+    const [cursor, keys] = scan as [string, string[]];
+    const types = await this.#run(keys.map((key) => ['TYPE', key]));
+    const error = types.find((type) => type instanceof Error);
+    return error ?? [cursor, keys.flatMap((key, i) => [key, types[i]])];
+  }
+
+  async #asTransaction(commands: readonly (string[] | Answer)[]): Promise<Answer[]> {
+    for (const command of commands) if ('error' in command) throw errorOf(command.error);
+    const replies = await this.#run([['MULTI'], ...(commands as string[][]), ['EXEC']]);
+    const results = replies.at(-1);
+    if (Array.isArray(results)) return results.map(answerOf);
+    if (replies[0] instanceof Error) throw replies[0];
+    throw errorOf(abortReason(replies.flatMap((one) => (one instanceof Error ? one.message : []))));
+  }
+
   async #subscribe(
     command: keyof Subscriber,
     name: string,
@@ -111,4 +103,52 @@ export class Requester {
     else onMessage?.(`${command},${name},1`);
     return { result: 1 };
   }
+}
+
+/** The arguments, or the error for a command that no request may send. */
+function commandOf(given: unknown): string[] | Answer {
+  if (!Array.isArray(given)) return { error: 'ERR expected a command as an array' };
+  if (given.length === 0) return { error: EMPTY_COMMAND };
+  const command: string[] = [];
+  for (const one of given) {
+    // As over HTTP: NaN and undefined are null, and a Date is text.
+    const isPlain = typeof one === 'string' || Number.isFinite(one);
+    const value = isPlain ? one : JSON.parse(JSON.stringify([one]))[0];
+    if (typeof value === 'object')
+      return { error: value === null ? NULL_ARGUMENT : NESTED_ARGUMENT };
+    command.push(String(value));
+  }
+  const name = wordOf(command[0]);
+  const error =
+    name === 'acl' && /^(rest|gen)token$/i.test(command[1])
+      ? `ERR ACL ${command[1].toUpperCase()} needs a port for HTTP`
+      : refusalOf(name, () => wordsOf(command));
+  return error === null ? command : { error };
+}
+
+/** Like the server, it stops at a zero byte. */
+function wordOf(text: string): string {
+  const end = text.indexOf('\0');
+  return text.slice(0, end < 0 ? WORD_LENGTH_MAX : end).toLowerCase();
+}
+
+function wordsOf(command: readonly string[]): string[] {
+  return command.slice(0, WORDS_MAX).map(wordOf);
+}
+
+function answerOf(reply: unknown): Answer {
+  return reply instanceof Error
+    ? { error: upstashError(reply.message) }
+    : { result: jsonOf(reply) };
+}
+
+/** What a client would parse from the JSON of the reply. */
+function jsonOf(reply: unknown): unknown {
+  if (Array.isArray(reply)) return reply.map(jsonOf);
+  if (typeof reply === 'bigint') return Number(reply);
+  return reply instanceof Error ? reply.message : reply;
+}
+
+function errorOf(text: string): CommandError {
+  return new CommandError(text.split(' ', 1)[0], text);
 }

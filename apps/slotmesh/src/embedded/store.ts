@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
-import type { DatabaseConnection, HolderListener } from './api.ts';
+import type { CommandError } from '../in-process/command-error.ts';
+import type { DatabaseConnection, DatabaseReply, HolderListener } from './api.ts';
 import type { Wishes } from './options.ts';
 
 /** `shared` is for `db.call`, and `own` for `db.connect()`. */
@@ -7,9 +8,17 @@ export type ConnectionKind = 'shared' | 'own';
 /** A `trusted` client needs no password. One that came by a `port` does. */
 export type StreamKind = 'trusted' | 'port';
 
+export interface StoreConnection extends DatabaseConnection {
+  /**
+   * For `db.rest`: runs the commands in the queue of `call`, with Upstash's variants, and with no other call between them. Resolves to
+   * their replies, errors included. If the first is MULTI and is refused, the others do not run.
+   */
+  callUpstash(commands: readonly (readonly string[])[]): Promise<(DatabaseReply | CommandError)[]>;
+}
+
 /** The ways to a running server, which may be in another process. */
 export interface Backend {
-  connect(kind: ConnectionKind, onClosed: () => void): DatabaseConnection;
+  connect(kind: ConnectionKind, onClosed: () => void): StoreConnection;
   /** Carries RESP, as a socket does. With `isWatchBroken`, it begins as if a watched key had changed. */
   stream(kind: StreamKind, isWatchBroken?: boolean): Promise<Duplex>;
 }

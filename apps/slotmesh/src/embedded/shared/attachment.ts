@@ -2,8 +2,8 @@
 
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { DatabaseConnection } from '../api.ts';
-import type { Backend, ConnectionKind, StreamKind } from '../store.ts';
+import { CommandError } from '../../in-process/command-error.ts';
+import type { Backend, ConnectionKind, StoreConnection, StreamKind } from '../store.ts';
 import type { MeetingPoint } from './meeting-point.ts';
 import {
   FIRST_BYTES,
@@ -37,6 +37,8 @@ export class Attachment implements Backend {
   readonly ended: Promise<void>;
   /** The holder has handed over, and no unanswered command of a stream has run. */
   areStreamsAnswered = false;
+  /** The holder knows the request `upstash`. */
+  servesUpstash = false;
   readonly #point: MeetingPoint;
   readonly #socket: Socket;
   readonly #waiting = new Map<number, Waiting>();
@@ -117,7 +119,7 @@ export class Attachment implements Backend {
     );
   }
 
-  connect(kind: ConnectionKind): DatabaseConnection {
+  connect(kind: ConnectionKind): StoreConnection {
     const connection = ++this.#lastConnection;
     const caller =
       (method: 'call' | 'callBuffer') =>
@@ -131,9 +133,26 @@ export class Attachment implements Backend {
     return {
       call: caller('call'),
       callBuffer: caller('callBuffer'),
+      callUpstash: (commands) =>
+        this.servesUpstash
+          ? (this.request({ type: 'upstash', connection, kind, commands }) as never)
+          : this.#callEarlierHolder(commands),
       close,
       [Symbol.asyncDispose]: close,
     };
+  }
+
+  /** A holder up to 0.6.0 has the variants and transactions only on a separate connection. */
+  async #callEarlierHolder(commands: readonly (readonly string[])[]): Promise<never> {
+    const own = this.connect('own');
+    const replies = [['HELLO', '2', 'SETNAME', 'slotmesh-upstash'], ...commands].map((command) =>
+      own.call(...command).catch((error: unknown) => {
+        if (error instanceof CommandError) return error;
+        throw error;
+      }),
+    );
+    void own.close();
+    return (await Promise.all(replies)).slice(1) as never;
   }
 
   async stream(kind: StreamKind, isWatchBroken = false): Promise<Duplex> {

@@ -10,20 +10,30 @@ import { CommandError } from '../../in-process/command-error.ts';
 import { keepAlive } from '../../in-process/keep-alive.ts';
 import type { DatabaseConnection } from '../api.ts';
 import { closedError, DatabaseError } from '../errors.ts';
-import { checkServed, nameOf } from '../refusals.ts';
-import type { Backend, ConnectionKind } from '../store.ts';
+import { checkServed, nameOf, wordOf } from '../refusals.ts';
+import type { Backend, ConnectionKind, StoreConnection } from '../store.ts';
 import { Interrupted } from './attachment.ts';
+import { afterWaiting, relativeIds } from './blocked-commands.ts';
 import { onlyReads } from './command-traits.ts';
 import { type Command, ConnectionState, onlySetsState } from './connection-state.ts';
+import type { OpenScans } from './open-scans.ts';
 
 /** Beyond the time for which the holder itself waits at `close`. */
 const CLOSE_MARGIN_MS = 1000;
+
+const HOLDER_ENDED = 'the process that held the database has ended before the reply came';
 
 type Arguments = readonly (CommandArgument | bigint)[];
 
 interface Call {
   command: Command;
   readonly method: 'call' | 'callBuffer';
+  /** The commands of `callUpstash`. Then `command` is the first of them. */
+  readonly batch: readonly (readonly string[])[] | null;
+  /** When it was last sent; null before that. */
+  sentMs: number | null;
+  /** Why it must not be sent again, or null. */
+  failure: DatabaseError | null;
   readonly resolve: (reply: unknown) => void;
   readonly reject: (error: unknown) => void;
   mayHaveRun: boolean;
@@ -31,6 +41,7 @@ interface Call {
 
 export interface ConnectionOwner {
   readonly closeMsMax: number;
+  readonly scans: OpenScans;
   table(): CommandTable;
   /** A call waits for a holder. */
   wake(): void;
@@ -39,7 +50,7 @@ export interface ConnectionOwner {
   closed(connection: LastingConnection): void;
 }
 
-export class LastingConnection implements DatabaseConnection {
+export class LastingConnection implements StoreConnection {
   readonly #kind: ConnectionKind;
   readonly #owner: ConnectionOwner;
   readonly #state = new ConnectionState();
@@ -47,9 +58,11 @@ export class LastingConnection implements DatabaseConnection {
   readonly #calls = new Set<Call>();
   #backend: Backend | null = null;
   /** Null while calls have to wait. */
-  #inner: DatabaseConnection | null = null;
+  #inner: StoreConnection | null = null;
   /** Set from a change of the holder until the watch ends. It is the state after the calls that were sent. */
   #brokenWatch: ConnectionState | null = null;
+  /** After the calls that were sent. */
+  #isInTransaction = false;
   /** Why the connection cannot continue. */
   #failure: DatabaseError | null = null;
   #release: (() => void) | null = null;
@@ -67,7 +80,10 @@ export class LastingConnection implements DatabaseConnection {
   readonly callBuffer: DatabaseConnection['callBuffer'] = (...command: Arguments) =>
     this.#call(command, 'callBuffer');
 
-  #call(given: Arguments, method: Call['method']): Promise<never> {
+  readonly callUpstash: StoreConnection['callUpstash'] = (commands) =>
+    this.#call(commands[0], 'call', commands);
+
+  #call(given: Arguments, method: Call['method'], batch: Call['batch'] = null): Promise<never> {
     return new Promise<unknown>((resolve, reject) => {
       if (this.#closed !== null)
         throw closedError(this.#kind === 'own' ? 'connection' : 'database');
@@ -76,8 +92,17 @@ export class LastingConnection implements DatabaseConnection {
       const command = encodedCommand(given).map((one) =>
         typeof one === 'string' ? one : Buffer.from(one),
       );
-      checkServed(command, this.#kind === 'shared');
-      const call = { command, method, resolve, reject, mayHaveRun: false };
+      if (batch === null) checkServed(command, this.#kind === 'shared');
+      const call = {
+        command,
+        method,
+        batch,
+        resolve,
+        reject,
+        mayHaveRun: false,
+        sentMs: null,
+        failure: null,
+      };
       this.#calls.add(call);
       this.#release ??= keepAlive();
       if (this.#inner === null) this.#owner.wake();
@@ -85,16 +110,26 @@ export class LastingConnection implements DatabaseConnection {
     }) as Promise<never>;
   }
 
-  #send(inner: DatabaseConnection, call: Call): void {
+  #send(inner: StoreConnection, call: Call): void {
     const watch = this.#brokenWatch;
     const isAborted =
       watch !== null && watch.transaction.length > 0 && nameOf(call.command) === 'EXEC';
     watch?.note(call.command, null);
     if (watch?.isWatching === false) this.#brokenWatch = null;
+    if (this.#kind === 'own') this.#noteTransaction(nameOf(call.command));
     call.mayHaveRun = true;
-    inner[call.method](...(isAborted ? ['DISCARD'] : call.command)).then(
+    call.sentMs = performance.now();
+    this.#pinStreamIds(inner, call);
+    const { batch } = call;
+    const { scans } = this.#owner;
+    const answer: Promise<unknown> =
+      batch === null
+        ? inner[call.method](...(isAborted ? ['DISCARD'] : scans.current(call.command)))
+        : inner.callUpstash(batch.map((command) => scans.current(command)));
+    answer.then(
       (reply) => {
-        this.#owner.ran(call.command);
+        if (batch === null) this.#noteReply(call.command, reply);
+        else for (const [i, one] of batch.entries()) this.#noteReply(one, (reply as unknown[])[i]);
         this.#answered(call, isAborted ? null : reply);
         call.resolve(isAborted ? null : reply);
       },
@@ -111,6 +146,49 @@ export class LastingConnection implements DatabaseConnection {
         call.reject(error);
       },
     );
+  }
+
+  #noteTransaction(name: string): void {
+    if (/^(MULTI|EXEC|DISCARD|RESET)$/.test(name)) this.#isInTransaction = name === 'MULTI';
+  }
+
+  #noteReply(command: Command, reply: unknown): void {
+    if (reply instanceof Error) return;
+    this.#owner.ran(command);
+    this.#owner.scans.note(command, reply);
+  }
+
+  /** Asks for the last entry of each stream first, so that a repeated XREAD continues after that entry. */
+  #pinStreamIds(inner: StoreConnection, call: Call): void {
+    // In a transaction XREAD does not block, and a further command would change the reply of EXEC.
+    if (this.#isInTransaction) return;
+    for (const { at, key } of relativeIds(call.command)) {
+      inner.call<[string, [string][]][] | null>('XREAD', 'STREAMS', key, '+').then(
+        (reply) => {
+          const lastId = reply?.[0][1][0]?.[0];
+          if (lastId === undefined || wordOf(call.command[at]) === '$')
+            call.command = call.command.with(at, lastId ?? '0-0');
+        },
+        (error: unknown) => {
+          // Without an answer to this question, the XREAD has not begun.
+          if (error instanceof CommandError) call.failure = noReply(HOLDER_ENDED);
+        },
+      );
+    }
+  }
+
+  /** Prepares the calls that the last holder has left unanswered. */
+  #continueBlockedCalls(): void {
+    for (const call of [...this.#calls]) {
+      if (call.sentMs !== null)
+        call.command = afterWaiting(call.command, performance.now() - call.sentMs);
+      if (call.failure !== null) {
+        call.reject(call.failure);
+        this.#remove(call);
+      }
+      // Later calls have waited behind this one, so their timeouts have not begun.
+      if (this.#kind === 'own') return;
+    }
   }
 
   #answered(call: Call, reply: unknown): void {
@@ -159,6 +237,8 @@ export class LastingConnection implements DatabaseConnection {
     if (this.#backend === backend) {
       this.#inner = inner;
       this.#brokenWatch = isWatching ? this.#state.copy() : null;
+      this.#isInTransaction = transaction.length > 0;
+      this.#continueBlockedCalls();
       for (const call of this.#calls) this.#send(inner, call);
     }
     if (this.#backend !== backend || this.#closed !== null) void inner.close();
@@ -171,15 +251,16 @@ export class LastingConnection implements DatabaseConnection {
     for (const call of [...this.#calls].filter(({ mayHaveRun }) => mayHaveRun)) {
       const name = nameOf(call.command);
       const isInTransaction = state.transaction.length > 0;
-      state.note(call.command, null);
+      if (call.batch === null) state.note(call.command, null);
       call.mayHaveRun = false;
-      if (isInTransaction ? name !== 'EXEC' : onlySetsState(name)) continue;
-      if (onlyReads(this.#owner.table(), call.command)) {
+      const { batch } = call;
+      if (batch === null && (isInTransaction ? name !== 'EXEC' : onlySetsState(name))) continue;
+      if ((batch ?? [call.command]).every((command) => onlyReads(this.#owner.table(), command))) {
         reads.push(call);
         continue;
       }
       for (const lost of [...reads.splice(0), call]) {
-        lost.reject(noReply('the process that held the database has ended before the reply came'));
+        lost.reject(noReply(HOLDER_ENDED));
         if (lost !== call || !isInTransaction) this.#remove(lost);
       }
       // The commands before it open the transaction again.

@@ -84,6 +84,8 @@ export class LastingStream extends SocketStream {
     const journal = this.#journal;
     if (journal === null || attachment === null || !(await attachment.isHolderGone())) return false;
     const { state } = journal;
+    const error = journal.giveUpBlockedRead();
+    if (error !== null) this.push(error);
     if (!attachment.areStreamsAnswered && !journal.isIdle) {
       if (!state.isWatching && state.transaction.length === 0) return false;
       for (const reply of journal.giveUp()) this.push(reply);

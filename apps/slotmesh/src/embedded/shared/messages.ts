@@ -31,7 +31,17 @@ export type Request =
       readonly kind: ConnectionKind;
       readonly method: 'call' | 'callBuffer';
       readonly command: unknown;
+    }
+  /** Only for a holder that has answered `join` with {@link SERVES_UPSTASH}. */
+  | {
+      readonly type: 'upstash';
+      readonly connection: number;
+      readonly kind: ConnectionKind;
+      readonly commands: readonly (readonly string[])[];
     };
+
+/** Holders up to 0.6.0 answer `join` with nothing. */
+export const SERVES_UPSTASH = 'upstash';
 
 /** Numbered from 1, in the order of sending. */
 export type NumberedRequest = Request & { readonly id: number };

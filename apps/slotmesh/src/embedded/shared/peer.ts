@@ -1,9 +1,9 @@
 // The holder's side of one attached process. It runs that process's calls as if they were made here.
 
 import type { Socket } from 'node:net';
-import type { DatabaseConnection } from '../api.ts';
 import { Caller } from '../caller.ts';
 import type { LocalStore } from '../local-store.ts';
+import type { StoreConnection } from '../store.ts';
 import { mayBlock } from './command-traits.ts';
 import {
   lineOf,
@@ -11,6 +11,7 @@ import {
   type NumberedRequest,
   pack,
   readMessages,
+  SERVES_UPSTASH,
   unpack,
 } from './messages.ts';
 
@@ -20,7 +21,7 @@ export class Peer {
   readonly #socket: Socket;
   readonly #store: LocalStore;
   readonly #listen: (port: number) => Promise<unknown>;
-  readonly #connections = new Map<number, DatabaseConnection>();
+  readonly #connections = new Map<number, StoreConnection>();
   /** The last request that was begun. */
   lastId = 0;
   /** Set when the holder leaves. It has the replies to calls that were blocked then. */
@@ -64,6 +65,8 @@ export class Peer {
     switch (request.type) {
       case 'call':
         return this.#connection(request)[request.method](...(unpack(request.command) as string[]));
+      case 'upstash':
+        return this.#connection(request).callUpstash(request.commands);
       case 'close':
         return this.#connections.get(request.connection)?.close() ?? Promise.resolve();
       case 'join':
@@ -78,17 +81,20 @@ export class Peer {
   }
 
   /** Each process may have to load the data, and to serve the commands of the others. */
-  async #join(extensionNames: readonly string[]): Promise<void> {
+  async #join(extensionNames: readonly string[]): Promise<string> {
     const [ours, theirs] = [this.#store.extensionNames, extensionNames].map(
       (names) => [...names].sort().join(', ') || 'none',
     );
-    if (ours === theirs) return;
+    if (ours === theirs) return SERVES_UPSTASH;
     throw new Error(
       `all processes need the same extensions: its holder has ${ours}, not ${theirs}`,
     );
   }
 
-  #connection({ connection: number, kind }: CallRequest): DatabaseConnection {
+  #connection({
+    connection: number,
+    kind,
+  }: Pick<CallRequest, 'connection' | 'kind'>): StoreConnection {
     let connection = this.#connections.get(number);
     if (connection === undefined) {
       // The calls of another process do not keep this one alive.

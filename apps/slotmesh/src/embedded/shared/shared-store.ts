@@ -5,19 +5,20 @@ import type { Duplex } from 'node:stream';
 import type { CommandTable } from '@slotmesh/command-table';
 import { errorCode } from '@slotmesh/io';
 import { keepAlive } from '../../in-process/keep-alive.ts';
-import type { DatabaseConnection, HolderListener } from '../api.ts';
+import type { HolderListener } from '../api.ts';
 import { closedError, notOpened } from '../errors.ts';
 import { LocalStore, type StoreParts } from '../local-store.ts';
 import type { Wishes } from '../options.ts';
 import { RelayPorts } from '../relay-ports.ts';
-import type { Backend, ConnectionKind, Store, StreamKind } from '../store.ts';
+import type { Backend, ConnectionKind, Store, StoreConnection, StreamKind } from '../store.ts';
 import { Attachment, Interrupted } from './attachment.ts';
 import { Holder } from './holder.ts';
 import { KnownScripts } from './known-scripts.ts';
 import { LastingConnection } from './lasting-connection.ts';
 import { type HolderStream, LastingStream } from './lasting-stream.ts';
 import { MeetingPoint } from './meeting-point.ts';
-import type { Settings } from './messages.ts';
+import { SERVES_UPSTASH, type Settings } from './messages.ts';
+import { OpenScans } from './open-scans.ts';
 import { addEndTask, removeEndTask } from './process-end.ts';
 
 /** Between two looks for a holder. The pause doubles from the first value to the second. */
@@ -40,6 +41,7 @@ export class SharedStore implements Store {
   readonly holderListeners: Set<HolderListener> = new Set();
   readonly #parts: StoreParts & { readonly folder: string };
   readonly #connections = new Set<LastingConnection>();
+  readonly #scans = new OpenScans();
   readonly #scripts = new KnownScripts();
   /** The free port is this process's own, so `db.url` stays valid when the holder changes. */
   readonly #ports = new RelayPorts(() => this.stream('port'));
@@ -138,10 +140,11 @@ export class SharedStore implements Store {
     this.#role = attachment;
     try {
       if (this.isOver) throw new Interrupted(false);
-      await attachment.request({
+      const answer = await attachment.request({
         type: 'join',
         extensionNames: this.#parts.options.extensionNames,
       });
+      attachment.servesUpstash = answer === SERVES_UPSTASH;
       return attachment;
     } catch (error) {
       this.#role = null;
@@ -177,6 +180,7 @@ export class SharedStore implements Store {
     await this.#scripts.loadInto(backend);
     if (this.#role !== role) return role;
     this.#backend = backend;
+    this.#scans.holderChanged();
     for (const connection of this.#connections) void connection.resume(backend);
     for (const listener of this.holderListeners) listener({ isHolder: role instanceof Holder });
     return role;
@@ -219,13 +223,14 @@ export class SharedStore implements Store {
 
   // ---- using it ----------------------------------------------------------------------------------------------------
 
-  connect(kind: ConnectionKind, onClosed: () => void): DatabaseConnection {
+  connect(kind: ConnectionKind, onClosed: () => void): StoreConnection {
     const connection = new LastingConnection(
       kind,
       {
         closeMsMax: this.closeMsMax,
         table: () => this.#commandTable(),
         wake: this.#wake,
+        scans: this.#scans,
         ran: (command) => this.#scripts.note(command),
         closed: (closed) => {
           this.#connections.delete(closed);

@@ -3,6 +3,7 @@
 import { CommandDecoder, latin1, ReplyScanner } from '@slotmesh/resp';
 import { Queue } from '../queue.ts';
 import { nameOf } from '../refusals.ts';
+import { relativeIds } from './blocked-commands.ts';
 import { type Command, ConnectionState, onlySetsState } from './connection-state.ts';
 
 /** After these, replies no longer match commands, or the client needs a disconnection to learn that it has missed messages. */
@@ -19,6 +20,8 @@ interface Unanswered {
   readonly name: string;
   /** Its first words, if they are needed later. */
   readonly command: Command | null;
+  /** It is a blocking XREAD from the end of a stream. */
+  readonly readsFromEnd: boolean;
   /** Its end in the client's bytes. */
   readonly end: number;
 }
@@ -54,7 +57,13 @@ export class StreamJournal {
         if (ENDS_JOURNAL.test(name)) return false;
         const isNeeded = name === 'EXEC' || onlySetsState(name) || carriesScript(name);
         const command = isNeeded ? this.#words(WORDS_MAX) : null;
-        this.#unanswered.push({ name, command, end: this.#sentBytes - decoder.buffered });
+        const readsFromEnd = name === 'XREAD' && relativeIds(this.#words(decoder.count)).length > 0;
+        this.#unanswered.push({
+          name,
+          command,
+          readsFromEnd,
+          end: this.#sentBytes - decoder.buffered,
+        });
       }
       return true;
     } catch {
@@ -104,6 +113,13 @@ export class StreamJournal {
       this.noteReply(reply.slice(0, 2));
       yield reply;
     }
+  }
+
+  /** An error for a blocked XREAD that would miss entries at the next holder; null if there is no such command. */
+  giveUpBlockedRead(): string | null {
+    if (!this.#unanswered.first?.readsFromEnd || this.state.transaction.length > 0) return null;
+    this.noteReply('-E');
+    return '-ERR the process that held the database has ended. XREAD with $ or + may have missed entries\r\n';
   }
 
   /** All that the client has sent after its last answered command. */
