@@ -855,9 +855,6 @@ importers:
       '@slotmesh/router':
         specifier: workspace:^
         version: link:../router
-      '@slotmesh/topology':
-        specifier: workspace:^
-        version: link:../topology
 
   packages/rdb:
     dependencies:

@@ -60,7 +60,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
   [
     'proxy-core',
-    pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics', 'topology'),
+    pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics'),
   ],
   [
     'operator',

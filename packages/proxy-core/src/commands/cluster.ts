@@ -1,7 +1,6 @@
 // CLUSTER: cluster clients see one node that owns every slot. So they send everything to the proxy.
 
 import type { ReplyWriter } from '@slotmesh/resp';
-import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { integerAt } from '../protocol/arguments.ts';
 import type { Client, CommandRule, CommandRules } from './rule.ts';
 
@@ -26,7 +25,8 @@ export const CLUSTER_RULES: CommandRules = {
     run(client, _args, reply) {
       const { host, port } = endpointOf(client);
       const { nodeId } = client.proxy;
-      const address = `${host}:${port}@${port + BUS_PORT_OFFSET}`;
+      // The proxy has no bus. The line needs a bus port, so it gets the usual one.
+      const address = `${host}:${port}@${port + 10_000}`;
       const line = `${nodeId} ${address} myself,master - 0 0 1 connected 0-${SLOT_MAX}\n`;
       reply.verbatim('txt', line);
     },
