@@ -131,7 +131,7 @@ const coordinator = {
   ...{ seeds: [{ host: '127.0.0.1', port: 1 }], credentials: { password: 'p' } },
   ...{ keyByKey: true, keysPerMigrate: 1, keysPerSecond: 1, slotsAtOnce: 1, replaceKeys: true },
   ...{ timeLimitMs: 1, patienceMs: 1, replyTimeoutMs: 1, migrateTimeoutMs: 1 },
-  ...{ onProgress: ignore, onNote: ignore },
+  ...{ ignoreMemory: true, onProgress: ignore, onNote: ignore },
 };
 check<migration.CoordinatorOptions>(
   'CoordinatorOptions',

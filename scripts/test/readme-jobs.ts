@@ -93,6 +93,12 @@ export function describeReadmeJobs(project: string): void {
       expect(await b.call('GET', key)).toBe('kept');
     });
 
+    it('migration moves slots', async () => {
+      const [a, b] = await startCluster();
+      const output = await run('migration', { 7000: a.port, 7001: b.port });
+      expect(output).toBe('moved 1000 slots with 0 keys\n');
+    });
+
     it('nodes-conf lists the nodes', async () => {
       const [a] = await startCluster();
       const output = await run('nodes-conf', { 7000: a.port });

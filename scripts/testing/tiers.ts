@@ -64,7 +64,7 @@ const LONG = [
   'apps/node/test/replication/!(small-snapshots).test.ts',
   'apps/node/test/interop/!(cluster-clients).test.ts',
   'apps/cluster/test/{backup-series,moving-slots,peers,receipts-in-files}.test.ts',
-  'packages/slot-migration/test/async/real-clients.test.ts',
+  'packages/slot-migration/test/async/*.test.ts',
   'apps/cluster/test/import/*.test.ts',
   'apps/slotmesh/test/embedded/programs.test.ts',
   'apps/slotmesh/test/embedded/short-runs.test.ts',

@@ -92,6 +92,7 @@ const FLAGS = {
   'keys-per-second': TEXT,
   'slots-at-once': TEXT,
   'replace-keys': SWITCH,
+  'ignore-memory': SWITCH,
   'missing-only': SWITCH,
   'with-users': SWITCH,
   'with-settings': SWITCH,
@@ -127,6 +128,7 @@ const MIGRATING: readonly Flag[] = [
   'keys-per-second',
   'slots-at-once',
   'replace-keys',
+  'ignore-memory',
 ];
 
 const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>([
@@ -274,6 +276,7 @@ export async function parseToolOptions(
       replaceKeys: values['replace-keys'] ?? false,
       ...given('credentials', credentialsOf(login)),
       ...given('keyByKey', values['key-by-key']),
+      ...given('ignoreMemory', values['ignore-memory']),
       ...given('keysPerMigrate', numberOf(values, 'keys-per-migrate')),
       ...given('keysPerSecond', numberOf(values, 'keys-per-second')),
       ...given('slotsAtOnce', numberOf(values, 'slots-at-once')),

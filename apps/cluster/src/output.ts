@@ -208,7 +208,8 @@ function progressText(progress: MigrationProgress, isCopying: boolean): string {
   const slots = slotsDone + slotsLeft;
   const counts =
     `${slotsDone} of ${slots} slots, ${keysDone} keys ${isCopying ? 'copied' : 'moved'}, ` +
-    `${keysLeft} left, ${Math.round(keysPerSecond)} keys/s`;
+    `${keysLeft} left, ${Math.round(keysPerSecond)} keys/s` +
+    (progress.keysEvicted ? `, ${progress.keysEvicted} keys evicted` : '');
   const retrying = problem === null ? [] : [`Trying again: ${problem}`];
   return [...(slots + keysDone > 0 ? [counts] : []), ...retrying].join('. ');
 }

@@ -208,6 +208,7 @@ const MOVING_OPTIONS = `
   --keys-per-migrate N       keys in one MIGRATE (default 10)
   --keys-per-second N        limit
   --slots-at-once N          slots that may be open at a time (default 64)
+  --ignore-memory            move slots even if the target seems to have no room for their keys
   --replace-keys             if two nodes have a key with different values, keep the one of the slot's owner`;
 
 const PLAN_OPTIONS = `

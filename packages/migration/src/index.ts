@@ -1,5 +1,5 @@
 /**
- * Re-exports of `@slotmesh/slot-migration`, `@slotmesh/operator` and `@slotmesh/slot-store`.
+ * `migrateSlots` moves slots. It and all other names come from `@slotmesh/slot-migration`, `@slotmesh/operator` and `@slotmesh/slot-store`.
  *
  * @packageDocumentation
  */
@@ -51,12 +51,14 @@ export {
   type KnownNode,
   keyCountOf,
   LOAD_MINIMUM,
+  type MigrateSlotsOptions,
   MigrationCoordinator,
   MigrationError,
   type MigrationErrorCode,
   type MigrationProgress,
   type MigrationResult,
   measureBalance,
+  migrateSlots,
   NEW_CONNECTION,
   type NodeAddress,
   type NodeCall,
@@ -76,6 +78,7 @@ export {
   type RebalanceStrategy,
   RebalanceTrigger,
   type RebalanceTriggerOptions,
+  type RedisClient,
   type SaveState,
   type SlotColumn,
   type SlotCommit,

@@ -43,7 +43,10 @@
  * - **Continuing.** Nothing has to be saved. The open slots of the cluster tell where a migration has stopped, and each `move`
  *   or `fix` first finishes or closes them.
  * - **Stopping.** After `cancel()` or the time limit, slots without keys on the target go back to the source, and the others
- *   are finished. A slot cannot go back later: the source would have to tell clients that the keys on the target do not exist.
+ *   are finished.
+ * - **Going back.** An open slot returns to its source with all its keys if a step names the source as `to`, or if the target
+ *   cannot take the keys.
+ * - **Memory.** `move` first checks that each target has room, and `keysEvicted` of the result counts what the targets have evicted.
  * - **Errors that pass**, such as CLUSTERDOWN, timeouts and failovers, are tried again for `patienceMs`, with the replica that
  *   has replaced a node. All other errors are thrown as `MigrationError`, with a `code`, a message that says what to do, and
  *   `openSlots`. Clients can use open slots.
@@ -134,7 +137,7 @@ export type { MigrationProgress } from './coordinator/progress.ts';
 export { openSlotsOf } from './coordinator/repair.ts';
 export { keyCountOf } from './coordinator/replies.ts';
 export type { MigrationResult } from './coordinator/run.ts';
-export type { SlotMove } from './coordinator/slot-mover.ts';
+export type { SlotMove } from './coordinator/slot-move.ts';
 export {
   type ClusterAnswer,
   type ClusterReply,

@@ -12,6 +12,8 @@ import {
   type Run,
   readSlotLoads,
   readsKeysOf,
+  requireRoom,
+  retry,
 } from '@slotmesh/slot-migration/internal';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { hasSteward, requireNoSteward } from './cluster-record.ts';
@@ -157,6 +159,8 @@ function* emptyingSteps(
   const { steps } = planRebalance({ primaries, loads: yield* readSlotLoads(cluster) });
   const moves = steps.filter(({ from }) => from === node.id);
   requireMovable([node, ...others], moves);
+  // A target without room must not show up when the others have got their slots.
+  yield* retry(run, () => requireRoom(run, moves));
   return moves.map((move) => ({
     kind: 'work',
     text: `Move ${count(move.slots.count, 'slot')} from ${node.name} to ${cluster.nameOf(move.to)}: ${briefly(move.slots)}`,

@@ -22,6 +22,7 @@ import {
   type Run,
   readSlotLoads,
   repairCluster,
+  requireRoom,
   slotsInFlight,
   viewsWithAllKeys,
 } from '@slotmesh/slot-migration/internal';
@@ -117,8 +118,14 @@ function* planOfMoves(
   const { cluster } = run;
   const open = openSlotsOf(cluster.views.values()).union(yield* slotsInFlight(cluster));
   const first = `First, an interrupted migration of slots ${briefly(open)} will be finished or undone.`;
+  // Open slots change what the nodes have room for, so the move checks after it has closed them.
+  const warnings = open.count > 0 ? [] : yield* requireRoom(run, steps);
   return {
-    lines: [...(open.count > 0 ? [first] : []), ...lines.map((line) => cluster.readable(line))],
+    lines: [
+      ...(open.count > 0 ? [first] : []),
+      ...lines.map((line) => cluster.readable(line)),
+      ...warnings,
+    ],
     steps,
     start: steps.length + open.count === 0 ? null : () => migrate(run, () => moveAll(run, steps)),
   };
@@ -177,7 +184,9 @@ function planOfWatch(
       try {
         yield* round();
       } catch (error) {
-        const isPassing = error instanceof MigrationError && error.isPassing;
+        const isPassing =
+          error instanceof MigrationError &&
+          (error.isPassing || error.code === 'TARGET_OUT_OF_MEMORY');
         if (!(isPassing || error instanceof AdminError)) throw error;
         run.note(`Skipping this round: ${(error as Error).message}.`);
       }

@@ -1,7 +1,12 @@
 // The steward's rules for the number of shards and nodes.
 
 import { planRebalance } from '@slotmesh/slot-migration';
-import { count, type MigrationParts, moveAll } from '@slotmesh/slot-migration/internal';
+import {
+  count,
+  isFullCache,
+  type MigrationParts,
+  moveAll,
+} from '@slotmesh/slot-migration/internal';
 import { nodeCountOf } from '../admin/cluster-record.ts';
 import { replicate } from '../admin/create.ts';
 import { discarding } from '../admin/discarding.ts';
@@ -93,7 +98,8 @@ export function moveSlots(situation: Situation, parts: MigrationParts): Step[] {
   const bytesOf = ({ report }: LiveNode, field: string) => Number(report.info.get(field) ?? 0);
   const movedBytes = (bytesOf(from, 'used_memory_dataset') * move.slots.count) / from.slots.count;
   const neededBytes = Math.ceil(bytesOf(to, 'used_memory') + movedBytes);
-  if (neededBytes > (bytesOf(to, 'maxmemory') || Infinity)) {
+  const hasRoom = neededBytes <= (bytesOf(to, 'maxmemory') || Infinity);
+  if (!hasRoom && !isFullCache(from.report.info, to.report.info)) {
     const mebibytes = Math.ceil(neededBytes / 2 ** 20);
     return waitFor(`memory for more slots: ${to.name} needs a maxmemory of ${mebibytes}mb`);
   }

@@ -70,6 +70,7 @@ export class Steward {
       seeds: [address],
       replyTimeoutMs: Math.max(REPLY_TIMEOUT_MS, saveMs),
       patienceMs: Math.max(RETRIES_MS, saveMs),
+      onNote: (text) => text.startsWith('Warning') && options.onStep(text.replace(/\.$/, '')),
     });
     this.#run = run;
     const steps = this.#plan(run, yield* survey(run.cluster), options);

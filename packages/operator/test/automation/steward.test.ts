@@ -323,6 +323,17 @@ describe('scale', () => {
     expect(shape(site)).toHaveLength(3);
   });
 
+  it('shrinks a cache that is at its limit', () => {
+    const site = joined(3, 0, { 'maxmemory-policy': 'allkeys-lru' });
+    for (let i = 0; i < 300; i++) site.ask('SET', `key ${i}`, 'x'.repeat(20_000));
+    for (const node of range(3)) {
+      const used = /used_memory:(\d+)/.exec(String(site.call(node, 'INFO')))?.[1];
+      site.call(node, 'CONFIG', 'SET', 'maxmemory', `${used}`);
+    }
+    site.operate({ name: 'scale', shards: 2 });
+    expect(shape(site)).toHaveLength(2);
+  });
+
   it('refuses what cannot work, and what the steward would undo', () => {
     const site = joined(2, 1, DURABLE);
     expect(() => site.operate({ name: 'scale', shards: 1 })).toThrow('durable writes need 3 nodes');

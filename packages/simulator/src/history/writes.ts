@@ -237,6 +237,7 @@ export class Writes implements Observer {
     const here = { node, life, clockMs, position, atMs: this.#world.nowMs };
     this.#rootsOf(node).add(this.#evidence.streams.rootOf(position));
     for (const slot of slots) {
+      if (this.#reverse(node, slot)) continue;
       this.#owners.set(slot, node);
       this.#importers.delete(slot);
       const writes = this.of(slot);
@@ -253,6 +254,22 @@ export class Writes implements Observer {
       });
       this.#bySlot.set(slot, moved);
     }
+  }
+
+  /**
+   * The source of an open slot has released it with keys, and the target takes it to send its own keys back. The two swap their parts,
+   * and no write is excused: the source must have them all when it takes the slot again.
+   */
+  #reverse(node: SimNode, slot: number): boolean {
+    const { releasedSlots, contestedSlots } = this.#evidence;
+    const source = this.#owners.get(slot);
+    if (source === undefined || this.#importers.get(slot) !== node) return false;
+    const isReleased = releasedSlots.has(slot) && !ownSlots(source).has(slot);
+    if (!isReleased || contestedSlots.has(slot) || source.data.keysOf(slot).length === 0)
+      return false;
+    this.#owners.set(slot, node);
+    this.#importers.set(slot, source);
+    return true;
   }
 
   /** A node keeps slots that another one had as well. The writes that it lacks are lost. */

@@ -39,6 +39,7 @@ export const EVENT_KINDS: readonly EventKind[] = [
   event('unsaved'),
   event('ended'),
   event('refused'),
+  event('tool'),
   event('lost'),
   event('held'),
   extra('address', { ownAddressLearned: ({ host }) => host }),

@@ -67,6 +67,8 @@ interface NodeRedis extends Connectable {
 interface NodeRedisCluster {
   readonly masters: readonly unknown[];
   nodeClient(node: unknown): Promise<NodeRedis>;
+  /** node-redis 4 lacks it, and cannot return bytes in the way of later versions. */
+  destroy(): void;
 }
 
 const DEFAULT_PORT = 6379;
@@ -80,7 +82,7 @@ export async function nodeClientsOf(client: unknown, timeoutMs: number): Promise
   let found: Promise<NodeClient[]>[];
   if (has<IoredisCluster>(client, 'nodes', 'ping')) {
     found = [nodesOfIoredis(client, timeoutMs)];
-  } else if (has<NodeRedisCluster>(client, 'nodeClient', 'masters')) {
+  } else if (has<NodeRedisCluster>(client, 'nodeClient', 'masters', 'destroy')) {
     const open = async (node: unknown) => [ofNodeRedis(await client.nodeClient(node))];
     found = client.masters.map((node) => within(timeoutMs, open(node)).catch(() => []));
   } else if (has<Ioredis>(client, 'duplicate', 'callBuffer') && !client.options.sentinels) {

@@ -11,18 +11,23 @@ import { type NodeClient, nodeClientsOf, type RedisClient } from './client-libra
 
 /** Settings of {@link migrateSlots}. `credentials` are the client's user and password by default. */
 export interface MigrateSlotsOptions extends Omit<CoordinatorOptions, 'seeds' | 'timeLimitMs'> {
-  /** Ranges such as `0-99 200`, or numbers, as in an array or a `SlotSet`. They may have several owners. */
-  readonly slots: string | Iterable<number>;
+  /** One slot, ranges such as `0-99 200`, or numbers, as in an array or a `SlotSet`. They may have several owners. */
+  readonly slots: number | string | Iterable<number>;
   /** The primary that receives them: its id, or `host:port` as in CLUSTER NODES. */
   readonly to: string;
+  /** If it is given, the slots that still have to move must belong to this primary. With it, a step of `planRebalance` is a valid argument. */
+  readonly from?: string;
+  /** Ignored. A step of `planRebalance` has it. */
+  readonly reason?: string;
   /** An `AbortSignal`. */
   readonly signal?: { readonly aborted: boolean; readonly reason?: unknown } | undefined;
 }
 
 /** The coordinator checks the other options. */
 const RULES: OptionRules<
-  Pick<MigrateSlotsOptions, 'signal' | 'onProgress' | 'onNote'> & { timeLimitMs?: never }
+  Pick<MigrateSlotsOptions, 'from' | 'signal' | 'onProgress' | 'onNote'> & { timeLimitMs?: never }
 > = {
+  from: option.matching('a node id or host:port', (value) => typeof value === 'string'),
   signal: option.matching('an AbortSignal', (value) => typeof Object(value).aborted === 'boolean'),
   onProgress: option.callback,
   onNote: option.callback,
@@ -32,6 +37,7 @@ const RULES: OptionRules<
 const NAMES: Record<keyof MigrateSlotsOptions | keyof typeof RULES, unknown> = {
   ...RULES,
   ...{ slots: true, to: true, credentials: true, keyByKey: true, replaceKeys: true },
+  ...{ reason: true, ignoreMemory: true },
   ...{ keysPerMigrate: true, keysPerSecond: true, slotsAtOnce: true },
   ...{ patienceMs: true, replyTimeoutMs: true, migrateTimeoutMs: true },
 };
@@ -47,7 +53,7 @@ export async function migrateSlots(
   client: RedisClient,
   options: MigrateSlotsOptions,
 ): Promise<MigrationProgress> {
-  const { signal, onProgress, onNote } = readOptions(RULES, options);
+  const { from, signal, onProgress, onNote } = readOptions(RULES, options);
   refuseUnknown(options ?? {}, NAMES);
   const slots = slotsOf(options?.slots);
   if (typeof options.to !== 'string') throw new TypeError('to must be a node id or host:port');
@@ -79,7 +85,7 @@ export async function migrateSlots(
 
   const connections = new ClientConnections(clients[0]);
   try {
-    const task = gatherSlots(run, slots, options.to);
+    const task = gatherSlots(run, slots, options.to, from);
     for (let step = task.next(); !step.done; ) {
       const request = step.value;
       if (request.kind === 'wait') await new Promise<void>((wake) => setTimeout(wake, request.ms));
@@ -104,11 +110,13 @@ function slotsOf(slots: MigrateSlotsOptions['slots']): SlotSet {
   try {
     // The bytes of a text would pass for numbers of slots.
     if (Object(slots).BYTES_PER_ELEMENT === 1) throw new TypeError('bytes are not slots');
+    if (typeof slots === 'number') return SlotSet.from([slots]);
     if (typeof slots !== 'string') return SlotSet.from([...slots]);
     if (!/\d/.test(slots)) throw new TypeError('the text names no slot');
     return SlotSet.parse(slots);
   } catch (cause) {
-    const message = "slots must be ranges such as '0-99', or a list of numbers from 0 to 16383";
+    const message =
+      "slots must be a slot, ranges such as '0-99', or a list of numbers from 0 to 16383";
     throw new TypeError(message, { cause });
   }
 }

@@ -9,10 +9,11 @@ import { briefly } from '../plan/wording.ts';
 import { type AtomicDialect, type AtomicJob, isRunning, jobsOf } from './atomic-dialects.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
-import { isFailure, recordsOf, textOf } from './replies.ts';
+import { fieldsOf, type Info, isFailure, recordsOf, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
 import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
-import { requireOwner, type SlotMove } from './slot-mover.ts';
+import type { SlotMove } from './slot-move.ts';
+import { requireOwner } from './slot-mover.ts';
 import type { ClusterTask } from './task.ts';
 
 /** Each attempt may copy all keys, so their number is limited and not only their time. */
@@ -24,6 +25,33 @@ const SPREAD_MS_MAX = 5000;
 const LOGIN_FAILURE = /auth|WRONGPASS|NOPERM/i;
 /** The target has answered, but is not ready. The source limits its own attempts then, and fails with that cause. */
 const TARGET_WAITS = /^(BUSY|LOADING|CLUSTERDOWN|The target's shard) /;
+
+/** The target of Valkey has refused a command, and does not say which. Key by key, the move succeeds or names the cause. */
+const TARGET_REFUSAL = /Failed to process command/;
+
+/** The leader connects as a replica does. Returns why it cannot, if the other node has no port for that transport. */
+export function* transportObstacle(
+  cluster: ClusterAccess,
+  dialect: AtomicDialect,
+  { from, to }: Omit<SlotMove, 'slots'>,
+  infos: readonly Info[],
+): ClusterTask<string | null> {
+  if (!infos.some((info) => [...info.values()].some((text) => text.startsWith('name=tls,'))))
+    return null;
+  const [leader, other] = (dialect.leader === 'source' ? [from, to] : [to, from]).map((id) =>
+    cluster.successorOf(id),
+  );
+  const [setting, plain] = yield* cluster.exchange([
+    { node: leader, commands: [['CONFIG', 'GET', 'tls-replication']] },
+    { node: other, commands: [['CONFIG', 'GET', 'port']] },
+  ]);
+  const isCutOff =
+    textOf(fieldsOf(setting).get('tls-replication')) === 'no' &&
+    textOf(fieldsOf(plain).get('port')) === '0';
+  return isCutOff
+    ? `${cluster.nameOf(other)} takes only TLS. Set tls-replication yes on ${cluster.nameOf(leader)}`
+    : null;
+}
 
 /**
  * Moves the slots. If the migration is stopped, they stay at the source.
@@ -55,7 +83,10 @@ export function* moveAtomically(
         // The target may be about to fail over. Nothing was copied, so only the time for attempts is limited.
         if (!job.message.startsWith('Unable to connect')) failures++;
         const message = yield* causeOf(cluster, dialect, job, target);
-        throw failureOf({ ...job, message }, cluster.nameOf(leader), failures);
+        if (TARGET_REFUSAL.test(message)) {
+          return `${message}. The user in masteruser of ${cluster.nameOf(source)} needs the permission to write`;
+        }
+        throw failureOf(parts, { ...job, message }, cluster.nameOf(leader), failures);
       }
       yield* awaitSpread(cluster, slots, target);
     }
@@ -108,8 +139,8 @@ function* follow(
         yield* cluster.exchange([{ node: leader, commands: [dialect.cancel(job)] }]);
       }
       if (isCutOff) {
-        const message = `${cluster.nameOf(leader)} cannot connect to the other node of slots ${briefly(job.slots)}. Check the network between them`;
-        throw new MigrationError('COMMAND_REFUSED', message);
+        const message = `${cluster.nameOf(leader)} cannot connect to the other node of slots ${briefly(job.slots)}. Check the network between them, and tls-replication`;
+        throw new MigrationError('COMMAND_REFUSED', message + adviceOf(parts));
       }
       yield* cluster.wait(pollDelayMs(cluster.nowMs - startMs));
       const [reply] = yield* cluster.command(leader, [dialect.list]);
@@ -146,7 +177,16 @@ function lost(leader: string): MigrationError {
   return new MigrationError('TOPOLOGY_CHANGED', message);
 }
 
-function failureOf(job: AtomicJob, leader: string, failures: number): MigrationError {
+function adviceOf({ isAtomicOnly }: MigrationParts): string {
+  return isAtomicOnly ? '' : '. To move key by key instead, give keyByKey (--key-by-key)';
+}
+
+function failureOf(
+  parts: MigrationParts,
+  job: AtomicJob,
+  leader: string,
+  failures: number,
+): MigrationError {
   const subject = `the migration of slots ${briefly(job.slots)} on ${leader}`;
   if (/\bOOM\b/.test(job.message)) {
     const message = `${subject} has failed: ${job.message}. Raise maxmemory of the target or choose another one`;
@@ -157,7 +197,7 @@ function failureOf(job: AtomicJob, leader: string, failures: number): MigrationE
     return new MigrationError('COMMAND_REFUSED', `${subject} was cancelled by another client`);
   }
   const code = failures < ATTEMPTS_MAX ? 'TOPOLOGY_CHANGED' : 'COMMAND_REFUSED';
-  return new MigrationError(code, `${subject} has failed: ${job.message}`);
+  return new MigrationError(code, `${subject} has failed: ${job.message}${adviceOf(parts)}`);
 }
 
 /** Waits until all primaries know the new owner. One that does not would refuse the next migration of these slots. */

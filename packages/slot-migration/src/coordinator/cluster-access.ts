@@ -64,7 +64,7 @@ export class ClusterAccess {
   /** The last known primary of every node that is a replica, or was one. */
   readonly #primaryOf = new Map<string, string>();
   /** By node and slot: see {@link databasesWith}. */
-  readonly #filled = new Map<string, ReadonlyMap<number, readonly number[]>>();
+  readonly #filled = new Map<string, Map<number, number[]>>();
 
   constructor(seeds: readonly NodeAddress[], replyTimeoutMs: number) {
     this.seeds = seeds;
@@ -238,11 +238,12 @@ export class ClusterAccess {
     return calls.length === 0 ? [] : yield* this.send(calls, extraMs);
   }
 
-  /** Sends commands to one node and returns the replies. @throws MigrationError if one of them is an error */
-  *command(node: string, commands: readonly Command[]): ClusterTask<Reply[]> {
+  /** Sends commands to one node and returns the replies. @throws MigrationError for an error that is not `harmless` */
+  *command(node: string, commands: readonly Command[], harmless?: RegExp): ClusterTask<Reply[]> {
     const replies = yield* this.exchange([{ node, commands }]);
     const name = this.nameOf(node);
     return replies.map((reply, i) => {
+      if (reply instanceof ReplyError && harmless?.test(reply.message)) return null;
       const error = errorOf(reply, name, commands[i]);
       if (error !== null) throw error;
       return reply as Reply;
@@ -254,24 +255,38 @@ export class ClusterAccess {
    * returns the connection to database 0, where a failed attempt may not have left it.
    */
   *countKeys(node: string, slots: SlotSet): ClusterTask<Map<number, number>> {
-    const list = [...slots];
-    const counts = new Map(list.map((slot) => [slot, 0]));
-    const filled = new Map<number, number[]>();
+    const counts = new Map([...slots].map((slot) => [slot, 0]));
+    const found = yield* this.countByDatabase(node, slots);
+    const filled = this.#filled.get(node) ?? new Map<number, number[]>();
     this.#filled.set(node, filled);
+    for (const slot of slots) filled.delete(slot);
+    for (const [database, inDatabase] of found) {
+      for (const [slot, count] of inDatabase) {
+        counts.set(slot, (counts.get(slot) ?? 0) + count);
+        filled.set(slot, [...(filled.get(slot) ?? []), database]);
+      }
+    }
+    return counts;
+  }
+
+  /** The counts that are not 0, by database and slot. */
+  *countByDatabase(node: string, slots: SlotSet): ClusterTask<Map<number, Map<number, number>>> {
+    const list = [...slots];
+    const found = new Map<number, Map<number, number>>();
     const databases = list.length === 0 ? [] : yield* this.usedDatabases(node);
     for (const database of databases) {
+      const counts = new Map<number, number>();
       for (let i = 0; i < list.length; i += COUNTS_AT_ONCE) {
         const batch = list.slice(i, i + COUNTS_AT_ONCE);
         const commands = batch.map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]);
         const replies = yield* this.commandIn(node, database, commands);
         for (const [k, slot] of batch.entries()) {
-          if (replies[k] === 0) continue;
-          counts.set(slot, (counts.get(slot) ?? 0) + Number(replies[k]));
-          filled.set(slot, [...(filled.get(slot) ?? []), database]);
+          if (replies[k] !== 0) counts.set(slot, Number(replies[k]));
         }
       }
+      if (counts.size > 0) found.set(database, counts);
     }
-    return counts;
+    return found;
   }
 
   /** The databases in which the last {@link countKeys} of a node has found keys of a slot. */
@@ -304,9 +319,17 @@ export class ClusterAccess {
   }
 
   /** As {@link command}, for commands that only read: they would run in database 0 if SELECT failed. */
-  *commandIn(node: string, database: number, commands: readonly Command[]): ClusterTask<Reply[]> {
-    if (database === 0) return yield* this.command(node, commands);
-    return (yield* this.command(node, [select(database), ...commands, select(0)])).slice(1, -1);
+  *commandIn(
+    node: string,
+    database: number,
+    commands: readonly Command[],
+    harmless?: RegExp,
+  ): ClusterTask<Reply[]> {
+    if (database === 0) return yield* this.command(node, commands, harmless);
+    return (yield* this.command(node, [select(database), ...commands, select(0)], harmless)).slice(
+      1,
+      -1,
+    );
   }
 
   *wait(ms: number): ClusterTask<void> {

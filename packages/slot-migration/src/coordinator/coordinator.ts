@@ -8,7 +8,7 @@ import { moveAll } from './moves.ts';
 import { repairCluster, viewsWithEveryCount } from './repair.ts';
 import { type MigrationResult, Run } from './run.ts';
 import { readSlotLoads } from './slot-loads.ts';
-import type { SlotMove } from './slot-mover.ts';
+import type { SlotMove } from './slot-move.ts';
 import type { ClusterTask } from './task.ts';
 
 /**

@@ -19,7 +19,7 @@ export type MigrationErrorCode =
   | 'ACCESS_DENIED'
   /** The target refuses the credentials that MIGRATE uses, or needs some. */
   | 'TARGET_ACCESS_DENIED'
-  /** The target has reached its `maxmemory`. */
+  /** The target's `maxmemory` has no room for the keys. */
   | 'TARGET_OUT_OF_MEMORY'
   /** The target cannot read the data of the source, because its version is older. */
   | 'INCOMPATIBLE_DATA'
@@ -55,7 +55,7 @@ export class MigrationError extends Error {
   readonly code: MigrationErrorCode;
   /**
    * The slots that are still open, as far as the nodes answer. Clients can use them, because both nodes redirect to each other. The next run of any
-   * migration finishes them first.
+   * migration first finishes them, or takes them back to their source.
    */
   readonly openSlots: SlotSet;
 

@@ -1,31 +1,38 @@
 // Brings slots to one primary, from whichever primaries have them.
 
-import type { SlotSet } from '@slotmesh/crc16-slots';
-import { ownEntryOf } from '../plan/cluster-view.ts';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { type KnownNode, ownEntryOf } from '../plan/cluster-view.ts';
 import { briefly } from '../plan/wording.ts';
 import { addressText, type ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { LossWatch } from './loss-watch.ts';
 import { moveAll } from './moves.ts';
-import { withOpenSlots } from './repair.ts';
+import { finishReversals } from './open-slots.ts';
+import { openSlotsOf, withOpenSlots } from './repair.ts';
 import { retry } from './retry.ts';
 import type { Run } from './run.ts';
 import { shardOf } from './shards.ts';
-import { redirectOpenSlots, type SlotMove } from './slot-mover.ts';
+import type { SlotMove } from './slot-move.ts';
+import { redirectOpenSlots, requireOwner } from './slot-mover.ts';
 import type { ClusterTask } from './task.ts';
 
 /** The first round may finish an interrupted migration that takes some of the slots elsewhere. */
 const ROUNDS_MAX = 2;
 
 /**
- * Ends when the target says that it has all the slots, or when the run is stopped. `to` is an id or an address.
+ * Ends when the target says that it has all the slots, or when the run is stopped. `to` and `from` are ids or addresses.
  * @throws MigrationError
  */
-export function* gatherSlots(run: Run, slots: SlotSet, to: string): ClusterTask<void> {
-  yield* withOpenSlots(run.cluster, gather(run, slots, to));
+export function* gatherSlots(
+  run: Run,
+  slots: SlotSet,
+  to: string,
+  from?: string,
+): ClusterTask<void> {
+  yield* withOpenSlots(run.cluster, gather(run, slots, to, from));
 }
 
-function* gather(run: Run, slots: SlotSet, to: string): ClusterTask<void> {
+function* gather(run: Run, slots: SlotSet, to: string, from?: string): ClusterTask<void> {
   const { cluster } = run;
   yield* cluster.look();
   run.start();
@@ -39,7 +46,9 @@ function* gather(run: Run, slots: SlotSet, to: string): ClusterTask<void> {
     yield* cluster.look();
     return run.isStopped() ? [] : missingMoves(cluster, slots, target);
   }
+  yield* finishReversals(run);
   let moves = yield* retry(run, plan);
+  if (from !== undefined) requireSource(cluster, moves, from);
   for (let round = 0; round < ROUNDS_MAX; round++) {
     if (run.isStopped()) return;
     yield* moveAll(run, moves, new LossWatch(run, true));
@@ -50,15 +59,29 @@ function* gather(run: Run, slots: SlotSet, to: string): ClusterTask<void> {
   throw new MigrationError('PLAN_OUTDATED', message);
 }
 
-function primaryNamed(cluster: ClusterAccess, to: string): string {
+/** A step of a plan holds only while its source has the slots. An open slot is left out, because it may be going back. */
+function requireSource(cluster: ClusterAccess, moves: readonly SlotMove[], from: string): void {
+  const open = openSlotsOf(cluster.views.values());
+  for (const { slots } of moves) {
+    const closed = slots.difference(open);
+    if (closed.count > 0)
+      requireOwner(cluster, cluster.successorOf(nodeNamed(cluster, from)?.id ?? from), closed);
+  }
+}
+
+function nodeNamed(cluster: ClusterAccess, name: string): KnownNode | undefined {
   const named = [...cluster.allViews.values()]
     .flatMap(({ nodes }) => nodes)
     .filter(({ id, host, hostname = host, port }) => {
-      const addresses = [host, hostname].map((name) => addressText({ host: name, port }));
-      return [id, cluster.nameOf(id), ...addresses].includes(to);
+      const addresses = [host, hostname].map((one) => addressText({ host: one, port }));
+      return [id, cluster.nameOf(id), ...addresses].includes(name);
     });
   // A table may still list a former node with the same address.
-  const node = named.find(({ id }) => cluster.allViews.has(id)) ?? named.at(0);
+  return named.find(({ id }) => cluster.allViews.has(id)) ?? named.at(0);
+}
+
+function primaryNamed(cluster: ClusterAccess, to: string): string {
+  const node = nodeNamed(cluster, to);
   if (node !== undefined) {
     const { id, role } = node;
     if (cluster.allViews.has(id) ? cluster.views.has(id) : role === 'primary') return id;
@@ -80,8 +103,13 @@ function* replacementOf(cluster: ClusterAccess, id: string): ClusterTask<string>
 }
 
 function missingMoves(cluster: ClusterAccess, wanted: SlotSet, to: string): SlotMove[] {
-  let missing = wanted.difference(cluster.slotsOf(cluster.successorOf(to)));
-  const moves: SlotMove[] = [];
+  const target = cluster.successorOf(to);
+  let missing = wanted.difference(cluster.slotsOf(target));
+  // The target lacks keys of the slots that it has begun to give away.
+  const leaving = wanted
+    .difference(missing)
+    .intersection(SlotSet.from(cluster.views.get(target)?.migrating.keys() ?? []));
+  const moves: SlotMove[] = leaving.count > 0 ? [{ from: target, to: target, slots: leaving }] : [];
   for (const from of cluster.views.keys()) {
     const slots = missing.intersection(cluster.slotsOf(from));
     if (slots.count > 0) moves.push({ from, to, slots });

@@ -11,6 +11,8 @@
 // MIGRATE names its target only by an address, and a node of another cluster would take the keys. So the target has to answer on a
 // checked connection just before each MIGRATE. A command for it goes along with each request to the source, which saves a round trip.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { latin1 } from '@slotmesh/resp';
 import { type ClusterAccess, type Command, select } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import type { MigrationLimits } from './limits.ts';
@@ -44,6 +46,8 @@ const STORING_MS_PER_MB = 1000;
 const TARGET_SEEN_MS_MAX = 50;
 
 export class KeyMover {
+  /** The slot of the latest {@link move}. */
+  lastSlot: number | null = null;
   readonly #cluster: ClusterAccess;
   readonly #limits: MigrationLimits;
   readonly #meter: ProgressMeter;
@@ -69,12 +73,36 @@ export class KeyMover {
   /** Moves keys until the source has none, or until `isStopped` returns true. The source's keys must have been counted just before. */
   *move({ slot, from, to }: KeyRoute, isStopped: () => boolean): ClusterTask<void> {
     const cluster = this.#cluster;
+    this.lastSlot = slot;
     const [pair, views] = [`${from} ${to}`, cluster.views];
     if (this.#port?.pair !== pair || this.#port.views !== views) {
       this.#port = { pair, views, value: yield* migratePortOf(cluster, from, to) };
     }
     for (const database of cluster.databasesWith(from, slot)) {
       yield* this.#moveDatabase({ slot, from, to, database }, isStopped);
+      if (database > 0) yield* cluster.command(from, [select(0)]);
+    }
+  }
+
+  /**
+   * Deletes the target's copy of each key that the source has too. Clients do not see that copy, but would after a reversal.
+   * @throws MigrationError `KEY_CONFLICT` as a move does
+   */
+  *deleteHiddenCopies({ slot, from, to }: KeyRoute): ClusterTask<void> {
+    const cluster = this.#cluster;
+    const nameOf = (key: Uint8Array | string) => (typeof key === 'string' ? key : latin1(key));
+    const listing = [['CLUSTER', 'GETKEYSINSLOT', String(slot), String(2 ** 31 - 1)]];
+    const atSource = yield* cluster.countByDatabase(from, SlotSet.of(slot));
+    for (const database of (yield* cluster.countByDatabase(to, SlotSet.of(slot))).keys()) {
+      if (!atSource.has(database)) continue;
+      const [hidden] = (yield* cluster.commandIn(to, database, listing)) as Uint8Array[][];
+      const [shown] = (yield* cluster.commandIn(from, database, listing)) as Uint8Array[][];
+      const names = new Set(shown.map(nameOf));
+      for (const key of hidden.filter((one) => names.has(nameOf(one)))) {
+        if (!this.#limits.replaceKeys)
+          yield* this.#requireSameValue({ slot, from, to, database }, key);
+        yield* cluster.commandIn(to, database, [['ASKING'], ['DEL', key]]);
+      }
       if (database > 0) yield* cluster.command(from, [select(0)]);
     }
   }

@@ -35,6 +35,8 @@ export interface CoordinatorOptions {
   readonly migrateTimeoutMs?: number;
   /** If source and target have a key with different values, the source's value wins. False by default: that is an error. */
   readonly replaceKeys?: boolean;
+  /** Moves slots even if the target seems to have no room for their keys. False by default: that is an error, except in a full cache. */
+  readonly ignoreMemory?: boolean;
   /** Called after each batch of keys, each group of slots, and each error that may pass. */
   readonly onProgress?: (progress: MigrationProgress) => void;
   /** Called with remarks for operators, such as that a function library was copied. */
@@ -51,6 +53,7 @@ export interface MigrationLimits {
   readonly replyTimeoutMs: number;
   readonly migrateTimeoutMs: number;
   readonly replaceKeys: boolean;
+  readonly ignoreMemory: boolean;
   /** The words of MIGRATE that log in to the target. */
   readonly credentials: readonly string[];
 }
@@ -73,6 +76,7 @@ const RULES: OptionRules<
   credentials: option.nested({ user: word, password: word }),
   keyByKey: option.flag,
   replaceKeys: option.flag,
+  ignoreMemory: option.flag,
   onProgress: option.callback,
   onNote: option.callback,
 };
@@ -96,6 +100,7 @@ export function limitsOf(options: CoordinatorOptions): MigrationLimits {
     replyTimeoutMs: count('replyTimeoutMs', options.replyTimeoutMs ?? 5_000),
     migrateTimeoutMs: count('migrateTimeoutMs', options.migrateTimeoutMs ?? 10_000),
     replaceKeys: options.replaceKeys ?? false,
+    ignoreMemory: options.ignoreMemory ?? false,
     credentials:
       credentials?.password === undefined
         ? []

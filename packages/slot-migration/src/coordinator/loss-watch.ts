@@ -1,8 +1,9 @@
 // Notices keys that a node loses during a migration. Counts alone prove nothing, because clients delete keys and keys expire. So they
 // are compared only after an event that can lose keys: a restart, or a failover of a node that receives keys one by one.
+// Evictions need no comparison, because the target counts them.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { briefly } from '../plan/wording.ts';
+import { briefly, count } from '../plan/wording.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { type Info, infoOf } from './replies.ts';
@@ -17,6 +18,8 @@ export class LossWatch {
   /** The first `run_id` of each node. Undefined if the user may not run INFO. */
   readonly #runIds = new Map<string, string | undefined>();
   readonly #receivers = new Set<string>();
+  /** The first INFO of each target that counts evictions. */
+  readonly #targets = new Map<string, Info>();
   readonly #expected = new Map<number, number>();
 
   /** Missing keys may have expired. So released entry points keep their outcome, and only a strict caller gets an error for a note. */
@@ -32,6 +35,11 @@ export class LossWatch {
     }
     for (const [slot, count] of keys)
       if (count > 0 && !this.#expected.has(slot)) this.#expected.set(slot, count);
+  }
+
+  /** The node may evict keys to make room. */
+  addTarget(node: string, info: Info): void {
+    if (info.has('evicted_keys') && !this.#targets.has(node)) this.#targets.set(node, info);
   }
 
   /** The node is a target of MIGRATE, which does not wait for its replicas. */
@@ -50,6 +58,7 @@ export class LossWatch {
       failure = error;
     }
     try {
+      yield* this.#reportEvictions();
       loss = yield* failure ? this.#findLoss() : retry(this.#parts, () => this.#findLoss());
     } catch (error) {
       throw failure ?? error;
@@ -60,6 +69,25 @@ export class LossWatch {
     }
     if (loss !== null) this.#parts.note(`Warning: ${loss}.`);
     if (failure) throw failure;
+  }
+
+  *#reportEvictions(): ClusterTask<void> {
+    const { cluster, meter, note } = this.#parts;
+    const targets = [...this.#targets];
+    const commands = [['INFO', 'stats']];
+    const replies = yield* cluster.exchange(targets.map(([node]) => ({ node, commands })));
+    for (const [i, [node, first]] of targets.entries()) {
+      const [before, now] = [first, infoOf(replies[i])].map((info) =>
+        Number(info.get('evicted_keys') ?? 0),
+      );
+      // A restart or CONFIG RESETSTAT sets the counter to 0.
+      const keys = now < before ? now : now - before;
+      if (keys === 0) continue;
+      meter.keysEvicted += keys;
+      note(
+        `Warning: ${cluster.nameOf(node)} has evicted ${count(keys, 'key')} during the migration, because it has reached its maxmemory.`,
+      );
+    }
   }
 
   *#findLoss(): ClusterTask<string | null> {

@@ -3,18 +3,21 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { briefly } from '../plan/wording.ts';
 import { commonDialect, slotsInFlight } from './atomic-dialects.ts';
-import { moveAtomically } from './atomic-mover.ts';
+import { moveAtomically, transportObstacle } from './atomic-mover.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { requireExtensions } from './extensions.ts';
 import { copyLibraries } from './libraries.ts';
 import { LossWatch } from './loss-watch.ts';
 import { readInfos } from './node-infos.ts';
+import { closeOpenSlots } from './open-slots.ts';
 import { openSlotsOf, repairSlots, watchOpenSlots, withOpenSlots } from './repair.ts';
 import { databasesOf, fieldsOf, type Info, isFailure, textOf } from './replies.ts';
 import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
+import { requireRoom } from './room.ts';
 import { readsKeysOf, serverKindOf } from './server-kind.ts';
-import { moveSlots, type SlotMove } from './slot-mover.ts';
+import type { SlotMove } from './slot-move.ts';
+import { moveSlots } from './slot-mover.ts';
 import type { ClusterTask } from './task.ts';
 
 /** So that a slot with many keys does not keep others open for long. */
@@ -48,10 +51,11 @@ function* moveWatched(
   const open = openSlotsOf(cluster.views.values());
   if (open.count > 0) {
     yield* retry(parts, () => watchOpenSlots(cluster, watch));
-    yield* retry(parts, () => repairSlots(parts, open));
+    yield* closeOpenSlots(parts, steps, (except) => repairSlots(parts, open.difference(except)));
     yield* cluster.look();
   }
   const interrupted = open.union(awaited);
+  for (const warning of yield* retry(parts, () => requireRoom(parts, steps))) parts.note(warning);
   const moves = yield* retry(parts, () => countMoves(parts, steps, interrupted));
   for (const { to, slots } of steps) {
     const finished = slots.intersection(interrupted).intersection(cluster.slotsOf(to));
@@ -87,7 +91,8 @@ function* countMoves(
   const moves: CountedMove[] = [];
   for (const { from, to, slots } of steps) {
     const source = cluster.successorOf(from);
-    const left = slots.difference(interrupted.difference(cluster.slotsOf(source)));
+    const movable = cluster.slotsOf(source).difference(cluster.slotsOf(to));
+    const left = slots.difference(interrupted.difference(movable));
     const keys = yield* cluster.countKeys(source, left);
     meter.expect(keys);
     moves.push({ from, to, keys });
@@ -96,27 +101,39 @@ function* countMoves(
 }
 
 function* moveOne(
-  parts: MigrationParts,
+  given: MigrationParts,
   { from, to, keys }: CountedMove,
   watch: LossWatch,
 ): ClusterTask<void> {
-  const { cluster, limits } = parts;
+  const { cluster, limits } = given;
   let receiver = to;
-  const [source, target] = yield* retry(parts, function* () {
+  let isDurable = false;
+  const [source, target] = yield* retry(given, function* () {
     const nodes = [from, to].map((id) => cluster.successorOf(id));
-    yield* copyLibraries(parts, nodes[0], nodes[1]);
+    yield* copyLibraries(given, nodes[0], nodes[1]);
     const infos = yield* readInfos(cluster, nodes);
     yield* requireDatabases(cluster, nodes, infos[0]);
     const filled = SlotSet.of(...[...keys.keys()].filter((slot) => keys.get(slot) !== 0));
     const databases = [...databasesOf(infos[0]).keys()];
     if (filled.count > 0) yield* requireExtensions(cluster, nodes, filled, databases);
     watch.expect(nodes, infos, keys);
+    watch.addTarget(nodes[1], infos[1]);
     receiver = nodes[1];
+    isDurable = yield* hasDurableWrites(
+      cluster,
+      nodes.filter((_, i) => infos[i].has('slotmesh_version')),
+    );
     return infos;
   });
+  const parts = isDurable ? { ...given, isAtomicOnly: true } : given;
   const left = new Map(keys);
   const dialect = commonDialect(serverKindOf(source), serverKindOf(target));
-  if (dialect !== null && !limits.isKeyByKey) {
+  const isAtomic = dialect !== null && !limits.isKeyByKey;
+  const obstacle = isAtomic
+    ? yield* transportObstacle(cluster, dialect, { from, to }, [source, target])
+    : null;
+  if (obstacle !== null) fallBack(parts, obstacle);
+  else if (isAtomic) {
     const isValkey = serverKindOf(target).product === 'Valkey';
     for (const group of splitSlots(keys, keys.size, ATOMIC_GROUP_KEYS)) {
       if (parts.isStopped()) return;
@@ -131,12 +148,27 @@ function* moveOne(
       for (const slot of slots) left.delete(slot);
     }
   }
+  if (isDurable && !cluster.slotsOf(receiver).includes(SlotSet.from(left.keys()))) {
+    const advice =
+      dialect === null
+        ? 'Choose a target that runs slotmesh'
+        : 'Leave out keyByKey (--key-by-key) and the limits that imply it';
+    throw new MigrationError(
+      'COMMAND_REFUSED',
+      `slots with durable writes never move key by key. ${advice}`,
+    );
+  }
   if (left.size > 0) yield* requireKeyByKey(cluster, { from, to, keys: left }, source, target);
   for (const slots of splitSlots(left, limits.slotsAtOnce, GROUP_KEYS)) {
     if (parts.isStopped()) return;
     watch.addReceiver(receiver);
     yield* moveSlots(parts, { from, to, slots }, parts.isStopped);
   }
+}
+
+function* hasDurableWrites(cluster: ClusterAccess, nodes: readonly string[]): ClusterTask<boolean> {
+  const infos = yield* readInfos(cluster, nodes, ['INFO', 'slotmesh']);
+  return infos.some((info) => /^(on|starting)$/.test(info.get('durable_mode') ?? ''));
 }
 
 function fallBack({ isAtomicOnly, note }: MigrationParts, refusal: string): void {

@@ -8,6 +8,8 @@ export interface MigrationProgress {
   readonly keysDone: number;
   /** Keys that still have to move. An estimate, because clients add and delete keys. */
   readonly keysLeft: number;
+  /** Keys that the targets have evicted meanwhile, moved ones or their own. Counted at the end, and missing if there are none. */
+  readonly keysEvicted?: number;
   readonly elapsedMs: number;
   /** The average since the start. */
   readonly keysPerSecond: number;
@@ -22,6 +24,7 @@ interface SlotGroup {
 }
 
 export class ProgressMeter {
+  keysEvicted = 0;
   /** The keys in each slot that is not done. */
   readonly #left = new Map<number, number>();
   readonly #clock: { readonly nowMs: number };
@@ -48,6 +51,7 @@ export class ProgressMeter {
       slotsLeft: this.#left.size,
       keysDone,
       keysLeft: this.#keysLeft - copied,
+      ...(this.keysEvicted > 0 && { keysEvicted: this.keysEvicted }),
       elapsedMs,
       keysPerSecond: elapsedMs === 0 ? 0 : (1000 * keysDone) / elapsedMs,
       problem: this.#problem,

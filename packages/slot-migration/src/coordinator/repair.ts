@@ -12,6 +12,7 @@ import { mayHaveForeignKeys } from './foreign-keys.ts';
 import { copyLibraries } from './libraries.ts';
 import { LossWatch, sumKeys } from './loss-watch.ts';
 import { readInfos } from './node-infos.ts';
+import { closeOpenSlots } from './open-slots.ts';
 import { errorOf } from './reply-errors.ts';
 import { type MigrationParts, retry } from './retry.ts';
 import type { ClusterTask } from './task.ts';
@@ -46,7 +47,9 @@ export function* watchOpenSlots(cluster: ClusterAccess, watch: LossWatch): Clust
   const nodes = [...cluster.views.values()]
     .filter((view) => openSlotsOf([view]).count > 0 || cluster.slotsOf(view.self).intersects(open))
     .map(({ self }) => self);
-  watch.expect(nodes, yield* readInfos(cluster, nodes), yield* sumKeys(cluster, nodes, open));
+  const infos = yield* readInfos(cluster, nodes);
+  watch.expect(nodes, infos, yield* sumKeys(cluster, nodes, open));
+  for (const [i, node] of nodes.entries()) watch.addTarget(node, infos[i]);
   for (const node of nodes)
     if (cluster.views.get(node)?.migrating.size === 0) watch.addReceiver(node);
 }
@@ -111,7 +114,10 @@ export function* repairCluster(parts: MigrationParts, options: FixOptions): Clus
   const source = primaries.find((id) => !empty.includes(id));
   const watch = new LossWatch(parts);
   yield* retry(parts, () => watchOpenSlots(cluster, watch));
-  yield* withOpenSlots(cluster, watch.during(retry(parts, () => repairAll(parts, options))));
+  yield* withOpenSlots(
+    cluster,
+    watch.during(closeOpenSlots(parts, [], () => repairAll(parts, options))),
+  );
   if (source === undefined || empty.length === 0) return;
   // Not before: a node may refuse writes while the cluster is down.
   yield* retry(parts, function* () {

@@ -138,6 +138,17 @@ function subjectOf(error: string, command: string): string {
   return forbidden === undefined || command.startsWith(forbidden) ? command : forbidden;
 }
 
+/** Whether the target of MIGRATE cannot take a key: it is full, cannot read the value, or the value is too large. */
+export function isRefusalOfKeys(error: unknown): error is MigrationError {
+  if (!(error instanceof MigrationError)) return false;
+  const { code, message } = error;
+  return (
+    code === 'TARGET_OUT_OF_MEMORY' ||
+    code === 'INCOMPATIBLE_DATA' ||
+    message.includes('proto-max-bulk-len')
+  );
+}
+
 /** Whether the target of MIGRATE already has one of the keys. */
 export function isBusyKey(reply: ClusterReply): boolean {
   return reply instanceof ReplyError && /(^|: )BUSYKEY /.test(reply.message);

@@ -3,26 +3,17 @@
 // The cluster itself holds the state: which slots are open, and which keys are where. An attempt reads it and does what is
 // missing, so the same code starts a migration, repeats a step that has failed, and continues after a failover.
 //
-// A slot goes back to the source only while the target has no keys of it. Later there is no safe way back: the source
-// refuses keys that the target returns, or answers clients that these keys do not exist.
+// After a failure, a slot with keys on both nodes stays open. The next run decides its direction: see open-slots.ts.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { briefly } from '../plan/wording.ts';
 import type { ClusterAccess, Command } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { openSlotsOf, repairSlots } from './repair.ts';
-import { errorOf } from './reply-errors.ts';
+import { errorOf, isRefusalOfKeys } from './reply-errors.ts';
 import { type MigrationParts, retry } from './retry.ts';
+import type { SlotMove } from './slot-move.ts';
 import type { ClusterTask } from './task.ts';
-
-/** Slots that move from one primary to another. A step of `planRebalance` is one. */
-export interface SlotMove {
-  /** The id of the node that has the slots. */
-  readonly from: string;
-  /** The id of the node that receives them. */
-  readonly to: string;
-  readonly slots: SlotSet;
-}
 
 /**
  * Moves the slots. If `isStopped` returns true, stops after the current batch of keys, and leaves no slot open.
@@ -39,7 +30,9 @@ export function* moveSlots(
   } catch (error) {
     if (!(error instanceof MigrationError)) throw error;
     const open = yield* closeAfterFailure(parts, move);
-    throw new MigrationError(error.code, error.message, open);
+    const way = `. Slots ${briefly(open)} stay open. To take them back, move them to ${parts.cluster.nameOf(move.from)}`;
+    const hasWayBack = open.count > 0 && isRefusalOfKeys(error);
+    throw new MigrationError(error.code, error.message + (hasWayBack ? way : ''), open);
   }
 }
 

@@ -14,6 +14,7 @@ export { repairCluster, viewsWithAllKeys } from '../coordinator/repair.ts';
 export { databasesOf, isFailure } from '../coordinator/replies.ts';
 export { errorOf } from '../coordinator/reply-errors.ts';
 export { type MigrationParts, pollDelayMs, retry } from '../coordinator/retry.ts';
+export { isFullCache, requireRoom } from '../coordinator/room.ts';
 export { Run } from '../coordinator/run.ts';
 export {
   canFollow,

@@ -1,6 +1,6 @@
 // `migrateSlots` with real clients, on Valkey. The tests share one cluster, and each has slots of its own.
 
-import { keyForSlot } from '@slotmesh/crc16-slots';
+import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { Cluster, Redis } from 'ioredis';
 import { Redis as Valkey } from 'iovalkey';
 import { createClient, createClientPool, createCluster } from 'redis';
@@ -11,7 +11,12 @@ import { describeWithReference } from '../../../../scripts/testing/real-redis.ts
 import { formCluster } from '../../../../scripts/testing/servers/fleet.ts';
 import { PATIENT } from '../../../../scripts/testing/servers/server-process.ts';
 import { useFleet } from '../../../../scripts/testing/servers/use-servers.ts';
-import { type MigrationProgress, migrateSlots, type RedisClient } from '../../src/index.ts';
+import {
+  type MigrationProgress,
+  migrateSlots,
+  type RebalanceStep,
+  type RedisClient,
+} from '../../src/index.ts';
 
 const host = '127.0.0.1';
 const LOGIN = { username: 'mover', password: 'secret' };
@@ -219,6 +224,19 @@ describeWithReference('migrateSlots', () => {
     await expect(migrateSlots(client, { slots: '0', to: 'a' })).rejects.toThrow('WRONGPASS');
   });
 
+  it('takes one slot, and a step of a plan while its source has the slots', async () => {
+    const { job, counts } = await fill();
+    const [from, to, other] = await Promise.all(servers.map((one) => one.text('CLUSTER', 'MYID')));
+    await migrateSlots(nodes[0], { slots: job.slots[0], to });
+    expect(await counts()).toEqual([40, 20, 0]);
+    const step: RebalanceStep = { from, to, slots: SlotSet.from(job.slots), reason: 'balance' };
+    const outdated = migrateSlots(nodes[0], { ...step, from: other });
+    await expect(outdated).rejects.toMatchObject({ code: 'PLAN_OUTDATED' });
+    expect(await migrateSlots(nodes[0], step)).toMatchObject({ slotsDone: 2 });
+    expect(await migrateSlots(nodes[0], step)).toMatchObject({ slotsDone: 0 });
+    expect(await counts()).toEqual([0, 60, 0]);
+  });
+
   it('fetches a slot that an interrupted migration takes elsewhere', async () => {
     const { job, counts } = await fill();
     const [a, b, c] = await Promise.all(servers.map((one) => one.text('CLUSTER', 'MYID')));
@@ -232,7 +250,8 @@ describeWithReference('migrateSlots', () => {
 it.each([
   ['slots', undefined],
   ['slots', '0-16384'],
-  ['slots', 5],
+  ['slots', 16_384],
+  ['from', 5],
   ['slots', ''],
   ['slots', Buffer.from('10')],
   ['credentials', { user: 'u' }],
@@ -255,6 +274,8 @@ it.each<[string, object, unknown?]>([
   ['client must be', {}],
   ['not a promise', {}, Promise.resolve()],
   ['not a pool', {}, createClientPool()],
+  // The members of a cluster client of node-redis 4.
+  ['node-redis 5 or later', {}, { duplicate() {}, disconnect() {}, nodeClient() {}, masters: [] }],
 ])('migrateSlots says: %s', async (message, options, client = {}) => {
   await expect(
     migrateSlots(client as RedisClient, { slots: '0', to: 'a', ...options }),

@@ -1,8 +1,13 @@
 // Orders whose replies take time: any command, and those that move slots to other nodes, key by key or as a whole.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { type AdminTask, ClusterAdmin } from '@slotmesh/operator';
 import { type Reply, ReplyError } from '@slotmesh/resp';
+import { nameOf as addressOf } from '../../durable-writes/tool.ts';
+import { ToolProcess } from '../../durable-writes/tool-process.ts';
+import { ToolWatch } from '../../durable-writes/tool-watch.ts';
 import { migrate, migrateSlots, setSlot } from '../../operators/resharding.ts';
+import type { ClusterWorld } from '../../world/cluster-world.ts';
 import { either, flag, oneOf, phrase, several } from '../grammar.ts';
 import { NODE, SLOTS, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
@@ -23,6 +28,23 @@ function order(stage: Stage, who: number, send: (take: (reply: Reply) => void) =
   for (let ms = 0; answer === undefined && ms < REPLY_MS_MAX; ms++) world.run(1);
   const reply = answer instanceof ReplyError ? answer.message : `${answer ?? 'nothing'}`;
   return reply === 'OK' ? [] : [transcriptLine(nameOf(who), 'answers', ids.inText(reply))];
+}
+
+/** Starts `slotmesh move`, which runs while the script goes on. The transcript gets its result. */
+function startMove(stage: Stage, who: number, slots: SlotSet, whom: number): void {
+  const world = stage.world as ClusterWorld;
+  const [from, to] = [who, whom].map((index) => addressOf(stage.node(index)));
+  const admin = new ClusterAdmin({ seeds: [stage.node(who).place], keysPerMigrate: 1 });
+  function* move(): AdminTask<string> {
+    const { start } = yield* admin.plan({ name: 'move', from, to, slots });
+    return start === null ? 'nothing to do' : (yield* start()).outcome;
+  }
+  const program = new ToolProcess(world, new ToolWatch(world));
+  const end = (outcome: unknown): void => {
+    program.end();
+    stage.transcript.add('tool', who, `${outcome}`);
+  };
+  program.run(move(), end, end);
 }
 
 const STATE = either<(stage: Stage) => readonly string[]>(
@@ -52,6 +74,10 @@ export const SLOT_COMMANDS: Commands = {
         if (isLeft) take('OK');
       });
     });
+  }),
+
+  toolmove: command([NODE, SLOTS, NODE], (stage, who, slots, whom) => {
+    startMove(stage, who, SlotSet.from(slots), whom);
   }),
 
   migrateslots: command([NODE, SLOTS, NODE], (stage, who, slots, whom) => {
