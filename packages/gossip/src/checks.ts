@@ -2,7 +2,7 @@
 
 import { assert } from '@slotmesh/machine';
 import { NO_LINK, NO_NODE, StatusBit } from '@slotmesh/topology';
-import { searchedOn } from './addresses/name-search.ts';
+import { candidateOn } from './addresses/candidates.ts';
 import type { GossipContext } from './state/context.ts';
 import { isInbound } from './state/link-table.ts';
 
@@ -36,7 +36,10 @@ export function checkTables(context: GossipContext): void {
   for (const link of links.ids()) {
     const node = links.nodeOf(link);
     if (node === NO_NODE) {
-      assert(isInbound(link) || searchedOn(context, link) !== NO_NODE, `link ${link} has no node`);
+      assert(
+        isInbound(link) || candidateOn(context, link) !== undefined,
+        `link ${link} has no node`,
+      );
       continue;
     }
     const known = isInbound(link) ? topology.inboundLink(node) : topology.outboundLink(node);

@@ -346,7 +346,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     }
     links.setUp(link, remoteHost, localHost);
     if (links.nodeOf(link) === NO_NODE) {
-      // The link of a search by host name.
+      // The link to a candidate: see candidates.ts.
       sendPing(context, link, 'ping');
       return;
     }

@@ -15,11 +15,10 @@ import {
   announcedAddress,
   learnOwnHost,
   loseAddress,
+  noteFormerAddress,
   samePlace,
-  updateAddress,
 } from './addresses/address.ts';
-import { loseAddressTo, onSearchAnswer, searchedOn } from './addresses/name-search.ts';
-import { noteClaim } from './addresses/relocation.ts';
+import { noteClaim, onCandidateAnswer } from './addresses/candidates.ts';
 import { noteReachable, onFail, withdrawReports } from './failure.ts';
 import { claimsOwnedSlots, countsForLease } from './lease/lease-answers.ts';
 import { claimLink, comesFromNode, noteSupport } from './links/link-proof.ts';
@@ -55,9 +54,8 @@ export function receive(context: GossipContext, link: LinkId, message: BusMessag
     return;
   }
   context.counts.countReceived(message.kind);
-  const searched = context.nameSearches.size === 0 ? NO_NODE : searchedOn(context, link);
-  if (searched !== NO_NODE) {
-    onSearchAnswer(context, searched, message);
+  if (!isInbound(link) && context.links.nodeOf(link) === NO_NODE) {
+    onCandidateAnswer(context, link, message);
     return;
   }
   const { header } = message;
@@ -162,7 +160,7 @@ function receiveUnproven(
   if (message.kind === 'pong' || context.duplicates.standsAside) return;
   const address = announcedAddress(context, link, message.header);
   const isElsewhere = !samePlace(address, context.topology.addressOf(sender));
-  if (isElsewhere && address.host !== '') noteClaim(context, sender, address);
+  noteClaim(context, sender, address, false);
   // A copy of the member's machine may announce the member's host.
   const isSecond =
     context.topology.inboundLink(sender) !== NO_LINK && !comesFromNode(context, link, sender);
@@ -184,7 +182,7 @@ function receiveOtherMember(
   const { topology, links } = context;
   const node = links.nodeOf(link);
   if (!topology.hasStatus(node, StatusBit.handshake)) {
-    loseAddressTo(context, node, sender);
+    loseAddress(context, node);
     return;
   }
   const address = topology.addressOf(node);
@@ -286,7 +284,9 @@ function receiveFromSelf(context: GossipContext, link: LinkId, message: BusMessa
   if (topology.hasStatus(node, StatusBit.handshake)) {
     completeHandshake(context, link, message.header);
   } else {
-    loseAddressTo(context, node, topology.self);
+    // The two may have swapped their addresses.
+    noteFormerAddress(context, topology.addressOf(topology.self));
+    loseAddress(context, node);
   }
 }
 
@@ -316,8 +316,8 @@ function receivePing(
 }
 
 /**
- * Notes the address in a PING. If a member cannot prove its links, its address changes only by
- * messages from the member's own host.
+ * Notes the address in a PING on a member's link. A member that cannot prove its links speaks for
+ * itself only from its own host.
  */
 function noteAddress(
   context: GossipContext,
@@ -325,14 +325,10 @@ function noteAddress(
   link: LinkId,
   header: BusHeader,
 ): void {
-  const isKnown = context.proofs.support(sender) !== ProofSupport.no;
-  if (isKnown || comesFromNode(context, link, sender)) {
-    updateAddress(context, sender, link, header);
-    return;
-  }
-  const address = announcedAddress(context, link, header);
-  if (address.host === '' || samePlace(address, context.topology.addressOf(sender))) return;
-  noteClaim(context, sender, address);
+  if (!isInbound(link)) return;
+  const isProven =
+    context.proofs.support(sender) !== ProofSupport.no || comesFromNode(context, link, sender);
+  noteClaim(context, sender, announcedAddress(context, link, header), isProven);
 }
 
 function receivePong(

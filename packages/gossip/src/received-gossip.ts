@@ -3,12 +3,13 @@
 
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import { isPresent, relocate } from './addresses/relocation.ts';
+import { isGone, samePlace } from './addresses/address.ts';
+import { addCandidate } from './addresses/candidates.ts';
 import { noteHealth, repeatFail, reportCount } from './failure.ts';
 import { onEntryOfSender } from './links/link-proof.ts';
 import { isWarning, onWarning } from './links/warnings.ts';
 import { onEntryAboutSelf } from './membership/duplicate-id.ts';
-import type { GossipContext } from './state/context.ts';
+import { type GossipContext, Source } from './state/context.ts';
 import { CLOCK_TOLERANCE_MS, KNOWN_NODES_MAX } from './state/limits.ts';
 
 const FAILING = NodeFlag.pfail | NodeFlag.fail;
@@ -47,22 +48,10 @@ function mergeEntry(
   const isFailing = (entry.flags & FAILING) !== 0;
   noteHealth(context, node, sender, isFailing);
   if ((entry.flags & NodeFlag.pfail) !== 0) repeatFail(context, node, sender);
-  if (isFailing && !stillAnswersSender(context, node, entry)) return;
-  if (topology.pingSentMs(node) === 0) mergePongTime(context, node, entry);
-  if (mayHaveMoved(context, node, entry) && hasAddress(entry)) {
-    const { host, port, altPort, busPort } = entry;
-    relocate(context, node, { host, port, altPort, busPort });
+  if (!isFailing && topology.pingSentMs(node) === 0) mergePongTime(context, node, entry);
+  if (isGone(context, node) && hasAddress(entry) && !samePlace(entry, topology.addressOf(node))) {
+    addCandidate(context, node, entry, Source.hearsay);
   }
-}
-
-/**
- * Whether a node that the sender reports as failed answers the sender, and not this node. A primary
- * that has stepped down counts as failed until it is replaced. If such primaries have lost each
- * other's addresses, they cannot agree on their successors.
- */
-function stillAnswersSender(context: GossipContext, node: NodeIndex, entry: GossipEntry): boolean {
-  const pingSentMs = context.topology.pingSentMs(node);
-  return entry.pingSentS === 0 && pingSentMs !== 0 && entry.pongReceivedS * 1000 > pingSentMs;
 }
 
 /**
@@ -74,21 +63,6 @@ function mergePongTime(context: GossipContext, node: NodeIndex, entry: GossipEnt
   const pongMs = entry.pongReceivedS * 1000;
   if (pongMs <= topology.pongReceivedMs(node) || pongMs > nowMs + CLOCK_TOLERANCE_MS) return;
   if (reportCount(context, node) === 0) topology.setPongReceived(node, pongMs);
-}
-
-/**
- * Whether the address in the entry should replace the known one: this node cannot reach the node,
- * and the sender can. A sender that has not heard the node since its own start may have the older
- * address.
- */
-function mayHaveMoved(context: GossipContext, node: NodeIndex, entry: GossipEntry): boolean {
-  const { topology } = context;
-  if (entry.pongReceivedS === 0) return false;
-  if (topology.isPfail(node)) return true;
-  if (topology.isFail(node)) return !isPresent(context, node);
-  if (!topology.hasStatus(node, StatusBit.noAddress)) return false;
-  // Other nodes may still have the address that this node found to be wrong.
-  return entry.pongReceivedS * 1000 > topology.pingSentMs(node);
 }
 
 function hasAddress(entry: GossipEntry): boolean {

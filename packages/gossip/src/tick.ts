@@ -4,8 +4,7 @@
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
-import { searchByName } from './addresses/name-search.ts';
-import { followClaims } from './addresses/relocation.ts';
+import { addGuesses, tryCandidates } from './addresses/candidates.ts';
 import { detectPfail, sweepReports } from './failure.ts';
 import { Collectors } from './links/collectors.ts';
 import { unprovenPauseMs } from './links/link-proof.ts';
@@ -19,7 +18,7 @@ import { buildHeader, haveSameClaim } from './messages/header.ts';
 import { watchComparison } from './offset-comparison.ts';
 import { renewEpoch } from './slots/epoch-renewal.ts';
 import { watchMajority } from './slots/slot-defence.ts';
-import type { GossipContext } from './state/context.ts';
+import { type GossipContext, Source } from './state/context.ts';
 import {
   CONNECTS_PER_TICK_MAX,
   pingIntervalMs,
@@ -91,12 +90,13 @@ export class Ticker {
       this.#sweepReconnects(context);
       sweepReports(context);
       this.#repeatOwnClaim(context);
-      if (!isStalled) searchByName(context);
+      addGuesses(context);
+      if (!isStalled) tryCandidates(context, Source.former);
     }
     if (context.comparesUntilMs !== 0 && !isStalled) watchComparison(context);
     if (context.duplicates.isActive) checkDuplicates(context);
     if (context.votesAgainstUs.size > 0) renewEpoch(context);
-    if (context.sightings.size > 0 && !isStalled) followClaims(context);
+    if (context.candidates.size > 0 && !isStalled) tryCandidates(context, Source.hearsay);
     const { topology } = context;
     const { pfailCount } = topology;
     this.#watchMembers(context, isStalled);

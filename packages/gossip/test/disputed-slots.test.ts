@@ -23,19 +23,6 @@ describe('an address that was not confirmed since the start', () => {
     topology.setDataReceived(b, bench.nowMs);
     expect(told()).toBe(Math.floor(bench.nowMs / 1000));
   });
-
-  it('does not replace a known address', () => {
-    const bench = new Bench();
-    const a = bench.member('a');
-    const { node } = bench.member('b');
-    bench.topology.markPfail(node);
-    const elsewhere = entry('b', { host: '10.0.0.1', pongReceivedS: 0 });
-    bench.message(a.in, ping('ping', 'a', {}, { gossip: [elsewhere] }));
-    expect(bench.topology.addressOf(node).host).toBe('10.0.0.98');
-    const heard = entry('b', { host: '10.0.0.1' });
-    bench.message(a.in, ping('ping', 'a', {}, { gossip: [heard] }));
-    expect(bench.topology.addressOf(node).host).toBe('10.0.0.1');
-  });
 });
 
 describe('an UPDATE about an owner that was never heard', () => {

@@ -1,7 +1,7 @@
 // Which messages are believed. a, b and c are members of one cluster. A stranger can reach their
 // ports, also from their hosts.
 
-import { type BusMessage, NodeFlag } from '@slotmesh/cluster-bus';
+import { type BusMessage, MessageFlag, NodeFlag } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_LINK, NO_NODE } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
@@ -168,9 +168,8 @@ describe('a member', () => {
     }
     expect(host()).toBe(HOSTS.b);
     wires.processes.splice(wires.processes.indexOf(b), 1);
-    wires.run(TIMEOUT_MS / 4 + 200);
-    claim();
-    wires.run(100);
+    wires.processes.push(new Process(ELSEWHERE, 7, wires.nowMs, 'b'));
+    wires.run(TIMEOUT_MS);
     expect(host()).toBe(ELSEWHERE);
   });
 
@@ -262,6 +261,34 @@ it('a wrong proof is answered without another demand, so that the exchange ends'
   expect(demandsAfter('pong', 0)).toEqual([true]);
   expect(demandsAfter('ping', 8)).toEqual([true]);
   expect(demandsAfter('pong', 8)).toEqual([false]);
+});
+
+it.each([
+  ['marks a primary as failed', {}, true],
+  [
+    'is dropped if its sender has become a replica',
+    { replicaOf: id('c'), flags: NodeFlag.replica },
+    false,
+  ],
+])('a step-down that has waited for the proof of its link %s', (_what, role, isFail) => {
+  const bench = new Bench();
+  const b = bench.member('b');
+  bench.member('c', SlotSet.of(1));
+  const proving = { messageFlags: MessageFlag.linkProofs };
+  bench.message(b.out, ping('pong', 'b', proving));
+  const link = bench.accept('10.0.0.98');
+  const [demand] = bench
+    .message(link, { kind: 'fail', header: header('b', proving), node: id('b') })
+    .flatMap((one) =>
+      one.kind === 'send' && one.message.kind === 'pong' ? one.message.gossip : [],
+    );
+  bench.message(b.out, ping('pong', 'b', { ...proving, ...role }));
+  expect(bench.topology.isFail(b.node)).toBe(false);
+  const tokens = { pingSentS: 7, port: 0, pongReceivedS: demand.pingSentS, altPort: demand.port };
+  const proof = entry('b', { ...tokens, flags: NodeFlag.noAddress, host: '', busPort: 0 });
+  bench.message(link, ping('pong', 'b', { ...proving, ...role }, { gossip: [proof] }));
+  expect(bench.topology.inboundLink(b.node)).toBe(link);
+  expect(bench.topology.isFail(b.node)).toBe(isFail);
 });
 
 describe('epochs of members', () => {

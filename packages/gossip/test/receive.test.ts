@@ -204,7 +204,7 @@ describe('a PONG', () => {
     expect(bench.topology.addressOf(a.node).host).toBe('');
     // The node itself tells where it is.
     bench.message(bench.accept('10.5.5.5'), ping('ping', 'a'));
-    bench.run(100);
+    bench.message(connect(bench), ping('pong', 'a'));
     expect(bench.topology.addressOf(a.node).host).toBe('10.5.5.5');
     expect(bench.topology.hasStatus(a.node, StatusBit.noAddress)).toBe(false);
   });
@@ -338,23 +338,6 @@ describe('gossip', () => {
       if (answer.kind !== 'send' || answer.message.kind !== 'pong') throw new Error('no answer');
       expect(answer.message.gossip.map(({ node }) => node)).toEqual([bench.topology.idOf(b.node)]);
     }
-  });
-
-  it.each([
-    ['is taken if the sender still gets answers', 0, 0, '10.7.7.7'],
-    ['is not taken if the sender waits for an answer', 1, 0, ''],
-    ['is not taken if the last answer is older than the own PING', 0, 3600, ''],
-  ])('the address of a failed node %s', (_name, pingSentS, ageS, host) => {
-    const bench = new Bench();
-    const a = bench.member('a', SlotSet.of(1));
-    const b = bench.member('b', SlotSet.of(2));
-    bench.message(b.out, ping('pong', 'x'));
-    bench.run(2000);
-    const pongReceivedS = Math.floor(bench.nowMs / 1000) - ageS;
-    const flags = NodeFlag.primary | NodeFlag.fail;
-    const gossip = [entry('b', { flags, host: '10.7.7.7', pingSentS, pongReceivedS })];
-    bench.message(a.in, ping('ping', 'a', { slots: SlotSet.of(1) }, { gossip }));
-    expect(bench.topology.addressOf(b.node).host).toBe(host);
   });
 
   it('mentions a failing node even if its address is unknown', () => {

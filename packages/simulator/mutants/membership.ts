@@ -106,14 +106,9 @@ export const MEMBERSHIP: readonly Mutant[] = [
     breaks: 'A node that was restarted at another address is looked for at the old one for ever.',
     edits: [
       {
-        file: 'gossip/src/receive.ts',
-        find: "if (message.kind === 'ping') noteAddress(context, sender, link, message.header);",
+        file: 'gossip/src/addresses/candidates.ts',
+        find: 'moveMember(context, node, address);',
         replace: '',
-      },
-      {
-        file: 'gossip/src/addresses/relocation.ts',
-        find: 'else if (isClaimed && isGone(context, node)) {',
-        replace: 'else if (Boolean(false)) {',
       },
     ],
     options: operated(5000, 'move'),

@@ -1,5 +1,5 @@
-// Node addresses: how this node learns its own address, how it notices that another node has moved,
-// and what it does when another node answers at a known address.
+// Node addresses: how this node learns its own address, and how the address of a member changes or
+// is lost. candidates.ts decides when a member has moved.
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import {
@@ -10,8 +10,9 @@ import {
   type NodeIndex,
   StatusBit,
 } from '@slotmesh/topology';
-import { noteMove } from '../messages/sightings.ts';
+import { noteSighting } from '../messages/sightings.ts';
 import type { GossipContext } from '../state/context.ts';
+import { RELOCATION_DIVISOR } from '../state/limits.ts';
 
 const NOWHERE: NodeAddress = { host: '', port: 0, altPort: 0, busPort: 0 };
 const FORMER_ADDRESSES_MAX = 16;
@@ -41,38 +42,34 @@ export function noteFormerAddress({ topology }: GossipContext, address: NodeAddr
   topology.formerAddresses = [{ ...address }, ...others].slice(0, FORMER_ADDRESSES_MAX);
 }
 
-/**
- * Updates a member's address from a PING: the announced host, or else the host that the link comes
- * from.
- * A link that the member opened shows where the member is now. This node's own link to the member
- * leads to the known address, so nothing can be learned from it.
- */
-export function updateAddress(
-  context: GossipContext,
-  node: NodeIndex,
-  link: LinkId,
-  header: BusHeader,
-): void {
-  const { topology } = context;
-  if (link === topology.outboundLink(node)) return;
-  const address = announcedAddress(context, link, header);
-  if (address.host === '') return;
-  const former = topology.addressOf(node);
-  if (!samePlace(former, address)) noteMove(context, node, former);
-  moveNode(context, node, address);
+/** Whether a member answers at its known address. */
+export function isPresent(context: GossipContext, node: NodeIndex): boolean {
+  const link = context.topology.outboundLink(node);
+  return context.links.isUp(link) && context.links.answerCount(link) > 0 && !isGone(context, node);
 }
 
-/**
- * Changes a node's address in the table. If the bus port is elsewhere now, the old link is dropped
- * and the next tick connects to the new address.
- */
-export function moveNode(context: GossipContext, node: NodeIndex, address: NodeAddress): void {
+/** Whether a member has no known address, or has not answered there for a while. */
+export function isGone({ topology, options, nowMs }: GossipContext, node: NodeIndex): boolean {
+  if (topology.hasStatus(node, StatusBit.noAddress)) return true;
+  const pingSentMs = topology.pingSentMs(node);
+  return pingSentMs !== 0 && nowMs - pingSentMs > options.nodeTimeoutMs / RELOCATION_DIVISOR;
+}
+
+/** Stores the address at which a member has just answered a PING of this node. No other function gives a member a new address. */
+export function moveMember(context: GossipContext, node: NodeIndex, address: NodeAddress): void {
   const { topology, dirty } = context;
   const former = topology.addressOf(node);
+  context.dropCandidates(node);
   if (sameAddress(former, address)) return;
   topology.setAddress(node, address);
   dirty.save = true;
   if (samePlace(former, address)) return;
+  // The id may pass to another process. The process at the former address cannot speak for the member any more.
+  if (!isPresent(context, node)) {
+    context.proofs.forget(node);
+    context.dropInboundLink(node);
+  }
+  noteSighting(context, node, former);
   noteFormerAddress(context, former);
   topology.setStatus(node, StatusBit.noAddress, false);
   context.dropOutboundLink(node);
@@ -81,19 +78,13 @@ export function moveNode(context: GossipContext, node: NodeIndex, address: NodeA
 }
 
 /**
- * Marks a node's address as wrong, because another node answers there.
- * The node counts as unanswered from now on. It becomes pfail unless the node itself or gossip
- * tells its new address. A wrong claim proves nothing about the address before it, which returns.
+ * Marks a node's address as wrong, because another node answers there. The node counts as unanswered
+ * from now on, and becomes pfail unless it is found elsewhere.
  */
 export function loseAddress(context: GossipContext, node: NodeIndex): void {
-  const { topology, sightings, dirty, nowMs } = context;
+  const { topology, dirty, nowMs } = context;
   if (topology.pingSentMs(node) === 0) topology.setPingSent(node, nowMs);
-  const former = sightings.get(node);
-  if (former?.isFallback && !samePlace(former.address, topology.addressOf(node))) {
-    sightings.delete(node);
-    moveNode(context, node, former.address);
-    return;
-  }
+  noteFormerAddress(context, topology.addressOf(node));
   topology.setStatus(node, StatusBit.noAddress, true);
   // A search by host name needs the ports.
   const hasName = topology.labelsOf(node).hostname !== '';

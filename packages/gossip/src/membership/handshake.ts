@@ -23,8 +23,8 @@ import {
   type NodeIndex,
   StatusBit,
 } from '@slotmesh/topology';
-import { announcedAddress, samePlace } from '../addresses/address.ts';
-import { isPresent, noteClaim, relocate } from '../addresses/relocation.ts';
+import { announcedAddress, isPresent, moveMember, samePlace } from '../addresses/address.ts';
+import { noteClaim } from '../addresses/candidates.ts';
 import { sendPing } from '../links/ping.ts';
 import { isDuplicateProbe } from '../messages/process-identity.ts';
 import { type GossipContext, randomId } from '../state/context.ts';
@@ -143,13 +143,10 @@ export function completeHandshake(
   if (known !== NO_NODE) {
     if (known !== topology.self) {
       const address = announcedAddress(context, link, header);
-      // An operator typed this address, so it is trusted, unless the member still works at the known one.
-      if (
-        (isOrdered && !isPresent(context, known)) ||
-        samePlace(address, topology.addressOf(known))
-      ) {
-        if (address.host !== '') relocate(context, known, address);
-      } else noteClaim(context, known, address);
+      // The member has answered at the address that an operator typed. It keeps its known one if it still works there.
+      if (isOrdered && !isPresent(context, known) && samePlace(address, topology.addressOf(node))) {
+        moveMember(context, known, address);
+      } else noteClaim(context, known, address, false);
       // The operator may have met the node again because it does not know this one.
       const metMs = context.meetOrderedMs.get(node) ?? 0;
       if (isOrdered && context.proofs.receivedMs(known) < metMs) {

@@ -6,11 +6,9 @@ import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
 import type { NodeAddress, NodeIndex } from '@slotmesh/topology';
 import type { GossipContext } from '../state/context.ts';
 
-/** Remembers the former address of a member that has moved. */
-export function noteMove(context: GossipContext, node: NodeIndex, former: NodeAddress): void {
-  const { sightings, nowMs } = context;
-  if (former.host === '') return;
-  sightings.set(node, { address: former, sinceMs: nowMs, isClaimed: false });
+/** Remembers an address that was claimed in a member's name, or that the member has left. */
+export function noteSighting(context: GossipContext, node: NodeIndex, address: NodeAddress): void {
+  if (address.host !== '') context.sightings.set(node, { address, sinceMs: context.nowMs });
 }
 
 /** Adds the sighting of the receiver, if there is one, to a gossip section. */
@@ -19,10 +17,11 @@ export function addSightings(
   receiver: NodeIndex,
   entries: GossipEntry[],
 ): void {
-  const { sightings } = context;
+  const { sightings, options, nowMs } = context;
   const sighting = sightings.get(receiver);
   if (sighting === undefined) return;
-  entries.push(addressEntry(context, receiver, sighting.address));
+  if (nowMs - sighting.sinceMs > options.nodeTimeoutMs) sightings.delete(receiver);
+  else entries.push(addressEntry(context, receiver, sighting.address));
 }
 
 /**

@@ -54,27 +54,23 @@ export interface Dirty {
 export interface Sighting {
   readonly address: NodeAddress;
   readonly sinceMs: Millis;
-  /**
-   * The member may have moved there. It is looked for there if it does not answer at the known
-   * address.
-   */
-  readonly isClaimed: boolean;
-  /** The member had this address until an unproven claim moved it. */
-  readonly isFallback?: boolean;
 }
 
-/** The search for a member that may have moved; see name-search.ts. */
-export interface NameSearch {
-  /** The link of the latest attempt, which may be closed. */
-  link: LinkId;
+/** What names a candidate, from the weakest source to the strongest. `hearsay`: gossip, or a claim on an unproven link. */
+export const Source = { former: 0, name: 1, hearsay: 2, member: 3 } as const;
+export type Source = (typeof Source)[keyof typeof Source];
+
+/** An address at which a member may be; see candidates.ts. */
+export interface Candidate {
+  readonly node: NodeIndex;
+  readonly address: NodeAddress;
+  source: Source;
+  /** When the source last named the address. */
+  toldMs: Millis;
   /** The next attempt is not before this time. */
   dueMs: Millis;
-  /** The latest answer came from the member. */
-  wasFound: boolean;
-  /** The former addresses that have been tried. Infinity if a node has answered there, otherwise the time of the attempt. */
-  readonly triedMs: WeakMap<NodeAddress, number>;
-  /** The one to which the latest attempt went; null for the host name. */
-  former: NodeAddress | null;
+  /** The link of the latest attempt, which may be closed. */
+  link: LinkId;
 }
 
 /**
@@ -213,7 +209,7 @@ export class GossipContext {
     sinceMs: 0,
   };
   readonly sightings: Map<NodeIndex, Sighting> = new Map();
-  readonly nameSearches: Map<NodeIndex, NameSearch> = new Map();
+  readonly candidates: Map<NodeIndex, Candidate[]> = new Map();
   readonly proofs: PeerProofs;
   readonly refusals: Refusals;
   readonly held: HeldMessages = new HeldMessages();
@@ -379,9 +375,9 @@ export class GossipContext {
     if (link !== NO_LINK) this.dropLink(link);
   }
 
-  endNameSearch(node: NodeIndex): void {
-    this.dropLink(this.nameSearches.get(node)?.link ?? NO_LINK);
-    this.nameSearches.delete(node);
+  dropCandidates(node: NodeIndex): void {
+    for (const { link } of this.candidates.get(node) ?? []) this.dropLink(link);
+    this.candidates.delete(node);
   }
 
   /** The node no longer follows this replica, so there is no cycle with it. */
@@ -401,7 +397,7 @@ export class GossipContext {
       if (one === node || introducer === node) this.introducers.delete(one);
     }
     this.sightings.delete(node);
-    this.endNameSearch(node);
+    this.dropCandidates(node);
     this.proofs.forget(node);
     this.refusals.forget(node);
     this.agreements.forget(node);

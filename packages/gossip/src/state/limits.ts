@@ -82,8 +82,11 @@ export const FAIL_UNDO_MULTIPLIER = 2;
 /** A member that has not answered for this fraction of the node timeout may have moved. */
 export const RELOCATION_DIVISOR = 4;
 
-/** Members that are searched for by host name at one time. One that is found can report the others. */
-export const NAME_SEARCHES_MAX = 8;
+/** Addresses at which one member may be: 16 former ones, its host name, and some claims. */
+export const CANDIDATES_MAX = 24;
+
+/** Links to candidates at one time, by their source. Few names are tried, because a member that is found reports the others. */
+export const CANDIDATE_LINKS_MAX: readonly number[] = [4, 8, 128, 128];
 
 /** Addresses at which duplicates of this node may run, at one time. */
 export const SUSPECTS_MAX = 4;
