@@ -154,10 +154,8 @@ export const MEMBERSHIP: readonly Mutant[] = [
         replace: 'noteAnswer(context, link, node, message.header);',
       },
     ],
-    options: TAKEN_FOR_ANOTHER,
+    script: 's40-blank-node-at-a-voter',
     foundBy: ['A10'],
-    seedsMean: 2.8,
-    seedsMax: 15,
   },
   {
     name: 'twins-both-serve',
