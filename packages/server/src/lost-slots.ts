@@ -1,12 +1,13 @@
-// What a primary does with the keys of slots that belong to another shard. After a migration the owner has them, so they are deleted.
-// In any other case they may hold acknowledged writes that the owner lacks. They stay, hidden, until they are saved as lost writes.
+// Carries out `decideKeys` at a primary, whenever its table, its role or its shard's record has changed.
 
+import { decideKeys, type KeyFacts, type KeyFate } from '@slotmesh/commands/internal';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { historyOfLastWrite, isOfShard } from '@slotmesh/replication/internal';
-import type { NodeIndex } from '@slotmesh/topology';
+import { historyOfLastWrite } from '@slotmesh/replication/internal';
 import { NO_NODE } from '@slotmesh/topology';
+import { hasHistoryOf } from './features/copies/shard-history.ts';
 import { sumOver } from './runtime/database-sums.ts';
 import type { Host, Log } from './runtime/host.ts';
+import type { DataWatcher } from './runtime/instruments.ts';
 import { newId } from './runtime/random.ts';
 import type { ServerParts } from './server-parts.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
@@ -18,118 +19,131 @@ export interface LostSlotsParts {
   readonly upkeep: KeyUpkeep;
   readonly host: Host;
   readonly log: Log;
+  readonly watcher: DataWatcher | undefined;
 }
 
 export class LostSlots {
   readonly #parts: LostSlotsParts;
+  /** The slots whose keys have the origin `shard`, and `released`. The keys of all other slots are an operator's, and stay. */
+  #watched = SlotSet.EMPTY;
   #released = SlotSet.EMPTY;
+  #seen = { revision: -1, kept: SlotSet.EMPTY };
 
   constructor(parts: LostSlotsParts) {
     this.#parts = parts;
+    parts.server.processor.moves.givesUpLeftovers = (slots) => {
+      const lost = this.#having('save', slots, { origin: 'shard' });
+      // The keys leave at the next settle, and the source repeats its command.
+      this.watch(lost, 'shard');
+      return lost.count > 0;
+    };
   }
 
-  deleteKeys(slots: readonly number[]): void {
-    const { server, upkeep, log } = this.#parts;
-    const { exports, processor } = server;
-    const { leavingSlots, shardImports } = processor.moves;
-    // The source of an unfinished import still has its keys.
-    const copied = exports.handedOver.union(shardImports.slots);
-    exports.handedOver = exports.handedOver.difference(SlotSet.from(slots));
-    const filled = slots.filter((slot) => this.#countIn(slot) > 0 && !leavingSlots.slots.has(slot));
-    if (filled.length === 0) return;
-    const count = filled.reduce((sum, slot) => sum + this.#countIn(slot), 0);
-    const more = filled.length > 1 ? ` and ${filled.length - 1} more` : '';
-    log.notice(
-      `Deleting keys in dirty slot ${filled[0]}${more}: ${count} keys are served elsewhere now`,
-    );
-    processor.moves.leave(filled.filter((slot) => copied.has(slot)));
-    const lost = SlotSet.from(filled).difference(copied);
-    if (lost.count > 0) {
-      processor.availability.whenIdle(() => {
-        if (processor.availability.isReplica) return;
-        leavingSlots.hold(lost);
-        this.#saveAndRelease(lost);
-      });
-    }
-    upkeep.run();
+  /** Has the next {@link settle} decide about the keys of these slots. */
+  watch(slots: SlotSet, origin: 'shard' | 'released'): void {
+    const isReleased = origin === 'released' && !this.#parts.server.cluster?.durable?.era;
+    this.#released = isReleased ? this.#released.union(slots) : this.#released.difference(slots);
+    this.#watched = this.#watched.union(slots);
+    this.#seen.revision = -1;
   }
 
-  /** The foreign slots with keys that no migration accounts for. A move key by key that was given up leaves their only copy here. */
-  leftoversIn(slots: SlotSet): number[] {
-    const { cluster, processor } = this.#parts.server;
-    if (cluster === null || processor.availability.isReplica) return [];
+  /** Hot path. To be called whenever the rules of the cluster or of durable writes have settled. */
+  settle(): void {
+    const { cluster, processor, persistence, exports, state } = this.#parts.server;
+    // A deletion during the first load would reach no file. The cluster's rules report the keys of others after the load.
+    if (cluster === null || (state === 'starting' && persistence.isLoading)) return;
     const { topology, durable } = cluster;
-    const { leavingSlots, shardImports, slotImports } = processor.moves;
-    const moving = leavingSlots.slots.union(shardImports.slots).union(slotImports.slots);
-    return [...slots.difference(moving).difference(topology.slotsOf(topology.self))].filter(
-      (slot) =>
-        this.#countIn(slot) > 0 &&
-        !topology.importingSlots.has(slot) &&
-        !durable?.moves.keepsSlot(slot),
-    );
+    const isReplica = processor.availability.isReplica || topology.isReplica(topology.self);
+    const kept = isReplica ? SlotSet.ALL : (durable?.moves.keptSlots ?? SlotSet.EMPTY);
+    if (topology.revision === this.#seen.revision && kept.equals(this.#seen.kept)) return;
+    const isReported = this.#seen.revision < 0;
+    this.#seen = { revision: topology.revision, kept };
+    const home = kept.union(topology.slotsOf(topology.self));
+    const watched = this.#watched;
+    const foreign = watched.difference(home);
+    // An operator who imports a slot takes charge of its keys.
+    const awaitsOwner = (slot: number): boolean =>
+      topology.ownerOf(slot) === NO_NODE &&
+      this.#countIn(slot) > 0 &&
+      (this.#released.has(slot) || !topology.importingSlots.has(slot));
+    const unowned = SlotSet.from([...foreign].filter(awaitsOwner));
+    this.#watched = home.union(unowned);
+    // An export that ends may settle again, so `foreign` has left `#watched` already.
+    if (isReported || foreign.count > 0) exports.slotsLost();
+    if (foreign.count > 0) this.#carryOut(foreign);
+    this.#released = this.#released.difference(watched.difference(unowned));
   }
 
-  /** Whether this primary joins another shard, and has only keys that migrations have copied or that are saved already. */
-  hasHandedAllTo(primary: NodeIndex): boolean {
-    const { replication, cluster } = this.#parts.server;
-    if (cluster === null || isOfShard(replication.historyId, cluster.topology.shardIdOf(primary)))
-      return false;
-    return !this.hasOwnKeys();
+  /** Ends replication. A forced failover can promote a replica that still has another shard's data. */
+  promote(): void {
+    const { cluster, replication, processor, exports } = this.#parts.server;
+    const { shardImports } = processor.moves;
+    const topology = cluster?.topology;
+    const isForeign = topology && hasHistoryOf(topology, topology.self, replication) === false;
+    const unfinished =
+      isForeign && shardImports.slots.intersection(topology.slotsOf(topology.self));
+    exports.handedOver = SlotSet.EMPTY;
+    replication.followNobody();
+    if (!unfinished || unfinished.count === 0) return;
+    shardImports.abandon();
+    this.#carryOut(unfinished, { role: 'primary', origin: 'formerShard' });
   }
 
-  /** Whether this primary has a key that no migration has copied, and that is not saved. */
-  hasOwnKeys(): boolean {
-    const { exports, processor, keyspace } = this.#parts.server;
-    exports.slotsLost();
-    const { slots, held } = processor.moves.leavingSlots;
-    let count = sumOver(keyspace, ({ size }) => size);
-    for (const slot of exports.handedOver.union(slots).difference(held))
-      count -= this.#countIn(slot);
-    return count > 0;
+  /** The slots with keys that have this fate. */
+  #having(fate: KeyFate, slots: SlotSet, given?: Partial<KeyFacts>): SlotSet {
+    const { exports, processor } = this.#parts.server;
+    const hasFate = (slot: number): boolean => {
+      const facts = processor.moves.factsOf(slot);
+      const origin = this.#released.has(slot) ? 'released' : 'shard';
+      const copy = exports.handedOver.has(slot) ? 'confirmed' : facts.copy;
+      return decideKeys({ ...facts, origin, copy, ...given }) === fate;
+    };
+    return SlotSet.from([...slots].filter((slot) => this.#countIn(slot) > 0 && hasFate(slot)));
   }
 
-  #saveAndRelease(lost: SlotSet): void {
+  #carryOut(all: SlotSet, given?: Partial<KeyFacts>): void {
+    const { server, upkeep, log, watcher } = this.#parts;
+    const { availability, moves } = server.processor;
+    const slots = all.difference(moves.leavingSlots.slots);
+    const unsaved = this.#having('save', slots, given);
+    const leaving = this.#having('delete', slots, { ...given, copy: 'confirmed' });
+    server.exports.handedOver = server.exports.handedOver.difference(all);
+    if (leaving.count > 0) {
+      const count = [...leaving].reduce((sum, slot) => sum + this.#countIn(slot), 0);
+      const more = leaving.count > 1 ? ` and ${leaving.count - 1} more` : '';
+      log.notice(
+        `Deleting keys in dirty slot ${leaving.first}${more}: ${count} keys are served elsewhere now`,
+      );
+      watcher?.deleting([...leaving]);
+      moves.leave([...leaving.difference(unsaved)]);
+    }
+    availability.whenIdle(() => {
+      if (availability.isReplica || unsaved.count === 0) return;
+      moves.leavingSlots.hold(leaving.intersection(unsaved));
+      this.#saveAndRelease(unsaved);
+    });
+    if (leaving.count > 0) upkeep.run();
+  }
+
+  /** Tries again for as long as the rule asks for a file. Only released keys are saved without being held. */
+  #saveAndRelease(unsaved: SlotSet): void {
     const { server, upkeep } = this.#parts;
     const { leavingSlots } = server.processor.moves;
-    const slots = lost.intersection(leavingSlots.held);
+    const held = unsaved.intersection(leavingSlots.held);
+    const slots = held.union(this.#having('save', unsaved, { origin: 'released' }));
     if (slots.count === 0) return;
     this.save(slots, (isKept) => {
-      if (isKept) {
-        leavingSlots.release(slots);
-        upkeep.run();
-        return;
-      }
-      this.#retry(() => this.#saveAndRelease(slots));
+      if (isKept) leavingSlots.release(held);
+      else this.#retry(() => this.#saveAndRelease(slots));
+      upkeep.run();
     });
   }
 
-  /** DELSLOTS leaves the keys, as in Redis, where tools can fetch them. They are saved as well once another node serves their slot. */
-  watchReleased(slots: readonly number[]): void {
-    const { cluster, heartbeat } = this.#parts.server;
-    if (cluster === null || cluster.durable?.moves.isInMode) return;
-    const released = slots.filter((slot) => cluster.topology.ownerOf(slot) === NO_NODE);
-    if (released.length === 0) return;
-    this.#released = this.#released.union(SlotSet.from(released));
-    if (!heartbeat.has(this.#watch)) heartbeat.add('looking after released slots', this.#watch);
-  }
-
-  readonly #watch = (): void => {
-    const { cluster, heartbeat } = this.#parts.server;
-    const isOwned = (slot: number): boolean => cluster?.topology.ownerOf(slot) !== NO_NODE;
-    const filled = [...this.#released].filter((slot) => this.#countIn(slot) > 0);
-    this.#released = SlotSet.from(filled.filter((slot) => !isOwned(slot)));
-    if (this.#released.count === 0) heartbeat.remove(this.#watch);
-    this.#saveTaken(filled.filter(isOwned));
-  };
-
-  #saveTaken(slots: readonly number[]): void {
-    const topology = this.#parts.server.cluster?.topology;
-    if (!topology?.isPrimary(topology.self)) return;
-    const taken = slots.filter((slot) => topology.ownerOf(slot) !== topology.self);
-    if (!taken.some((slot) => this.#countIn(slot) > 0)) return;
-    this.save(SlotSet.from(taken), (isKept) => {
-      if (!isKept) this.#retry(() => this.#saveTaken(taken));
-    });
+  /** Whether this primary has a key that no migration has copied, and that is not saved. During its start it cannot know. */
+  hasOwnKeys(): boolean {
+    const { exports, state } = this.#parts.server;
+    exports.slotsLost();
+    return state === 'starting' || this.#having('save', SlotSet.ALL, { move: 'leaving' }).count > 0;
   }
 
   /** The process that has taken a primary's id serves its slots, without its writes. A copy's original lacks only the copy's own ones. */

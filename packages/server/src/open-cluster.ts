@@ -146,8 +146,11 @@ export function openCluster(
         server.processor.deliver(sharded, channel, message, isNumbered),
       slotsLost: ({ slots, deleteKeys }) => roles.slotsLost(slots, deleteKeys),
       role: (effect) => roles.carryOut(effect),
-      displaced: (isCopy) => roles.displaced(isCopy),
-      settled: () => server.processor.clusterChanged(),
+      displaced: (isCopy) => roles.lostSlots.saveDisplaced(isCopy),
+      settled: () => {
+        roles.lostSlots.settle();
+        server.processor.clusterChanged();
+      },
     };
     const watcher = instruments.cluster;
     cluster =

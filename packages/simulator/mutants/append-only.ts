@@ -240,10 +240,11 @@ const ROWS: readonly Row[] = [
     name: 'promotion-empties-open-slots',
     breaks: 'An elected replica deletes the keys of slots that are moving.',
     edit: {
-      file: 'cluster-core/src/stray-keys.ts',
-      find: 'this.#strays = unowned; this.#dropKeys(foreign, effects);',
-      replace: `const open = [...topology.migratingSlots.keys(), ...topology.importingSlots.keys()];
-        this.#dropKeys(foreign.union(SlotSet.from(open)), effects);`,
+      file: 'server/src/lost-slots.ts',
+      find: 'replication.followNobody();',
+      replace: `replication.followNobody();
+        const open = [...topology.migratingSlots.keys(), ...topology.importingSlots.keys()];
+        this.#carryOut(SlotSet.from(open), { owner: 'other', move: 'none' });`,
     },
     options: { ...runs(6, 'always', 'reshard'), voters: 3 },
     foundBy: ['P10'],

@@ -280,8 +280,8 @@ const ROWS: readonly Row[] = [
     edits: [
       {
         file: `${SERVER}/slot-moves.ts`,
-        find: 'moves === null || record.slots.has(slot) || moves.note?.slots.has(slot) === true',
-        replace: 'record.slots.has(slot)',
+        find: 'if (moves === null) return SlotSet.ALL;',
+        replace: 'return record.slots;',
       },
     ],
     options: { ...movingRuns('move-ambush'), appendfsync: 'always' },

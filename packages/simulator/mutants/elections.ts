@@ -423,9 +423,9 @@ export const ELECTIONS: readonly Mutant[] = [
     breaks: 'Slots that another node took leave their keys where they were.',
     edits: [
       {
-        file: 'gossip/src/slots/slot-claim.ts',
-        find: "context.push({ kind: 'slotsLost', slots: lostByShard, deleteKeys });",
-        replace: '',
+        file: 'commands/src/migration/key-fate.ts',
+        find: "return owner === 'other' || record === 'lacks'",
+        replace: "return record === 'lacks'",
       },
     ],
     script: 's58-deletion-during-handover',

@@ -21,6 +21,7 @@ import {
 const OPERATOR = 'cluster-core/src/operator.ts';
 const DURABILITY = 'durability/src/durability.ts';
 const FAILOVER = 'failover/src/failover.ts';
+const LOST_SLOTS = 'server/src/lost-slots.ts';
 const TRANSACTIONS = 'commands/src/generic/transactions/transactions.ts';
 
 /** Adds a statement in front of another one. */
@@ -32,6 +33,12 @@ const NOTES_ADDED_SLOTS = before(
   OPERATOR,
   'return this.#addSlots(command.slots);',
   'this.#topology.added = [...(this.#topology.added ?? []), ...command.slots];',
+);
+/** The server takes the word of the cluster's rules that a slot is lost, although its table has the slot. */
+const TRUSTS_REPORTS = before(
+  LOST_SLOTS,
+  'this.#watched = this.#watched.union(slots);',
+  "if (origin === 'shard') this.#carryOut(slots, { owner: 'other' });",
 );
 const DELIVERS_TWICE = before(
   'gossip/src/messages/publish.ts',
@@ -87,9 +94,9 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
         "if (command.state === 'node') this.#topology.moved = [command.slot];",
       ),
       before(
-        'server/src/role-changes.ts',
-        'if (unfinished.length === 0) break;',
-        'this.slotsLost(this.#parts.server.cluster.core.topology.moved ?? [], true);',
+        LOST_SLOTS,
+        'if (!unfinished ||',
+        "this.#carryOut(SlotSet.from(topology.moved ?? []), { owner: 'other' });",
       ),
     ],
     options: { judge: 'clients', ...orders(400, 'reshard', 'failover-forced') },
@@ -101,6 +108,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     breaks: 'SAVECONFIG deletes the keys of slots that an operator has added to the node.',
     edits: [
       NOTES_ADDED_SLOTS,
+      TRUSTS_REPORTS,
       {
         file: OPERATOR,
         find: "case 'saveConfig':",
@@ -308,6 +316,7 @@ const SCRIPTED: readonly Required<Omit<ScriptedMutant, 'source'>>[] = [
     name: 'slots-return-without-keys',
     breaks: 'A source that takes its slots back from a lost target deletes their keys.',
     edits: [
+      TRUSTS_REPORTS,
       before(
         OPERATOR,
         'this.#gossip.endHandover(command.slots, command.isTargetLost);',

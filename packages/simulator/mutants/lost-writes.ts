@@ -76,8 +76,8 @@ export const LOST_WRITES: readonly Mutant[] = [
   ),
   scripted('taken-slot-counts-as-migrated', 'The keys of a slot that was taken are just deleted.', {
     file: 'server/src/lost-slots.ts',
-    find: 'exports.handedOver.union(shardImports.slots)',
-    replace: 'SlotSet.ALL',
+    find: 'exports.handedOver.has(slot)',
+    replace: 'true',
   }),
   scripted('reset-drops-the-last-copy', 'A replica that is reset does not save its keys.', {
     file: 'server/src/role-changes.ts',

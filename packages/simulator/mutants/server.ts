@@ -208,9 +208,9 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'Keys stay at a node whose slots belong to another one now.',
     edits: [
       {
-        file: 'server/src/role-changes.ts',
-        find: 'if (!deleteKeys ||',
-        replace: 'if (true ||',
+        file: 'server/src/lost-slots.ts',
+        find: 'if (foreign.count > 0)',
+        replace: 'if (false)',
       },
     ],
     options: REASSIGNED,

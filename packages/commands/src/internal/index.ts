@@ -10,6 +10,7 @@ export { DatasetWriter } from '../dataset/writer.ts';
 export type { ServedCommands } from '../engine/processor.ts';
 export { announcedNames, commandsWith } from '../extended-commands.ts';
 export { ExtensionError } from '../extensions/check-extension.ts';
+export { decideKeys, type KeyFacts, type KeyFate } from '../migration/key-fate.ts';
 export type { HistoryPort } from '../ports/append-only-port.ts';
 export type { AutomationPort } from '../ports/automation-port.ts';
 export type { ClusterPort, CutOffPort, SentinelPort } from '../ports/cluster-port.ts';

@@ -13,6 +13,7 @@ import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';
 import { Sink } from '../services/propagation/change-feed.ts';
 import type { Services } from '../services/services.ts';
 import { type ImportLog, newImportFacts } from './import-log.ts';
+import { decideKeys, type KeyFacts } from './key-fate.ts';
 import type { LeavingSlots } from './leaving-slots.ts';
 
 const INHERITED = 'A failover occurred during slot import, or the target has restarted';
@@ -23,6 +24,8 @@ export interface ImportParts {
   readonly leavingSlots: LeavingSlots;
   readonly importLog: ImportLog;
   hideSlots(): void;
+  /** @internal */
+  factsOf(slot: number): KeyFacts;
 }
 
 export class ShardImports {
@@ -115,20 +118,14 @@ export class ShardImports {
     const { isReplica, isLoading } = this.#server.availability;
     const { leavingSlots, importLog } = this.#moves;
     if (isLoading || isReplica) return;
+    const isHidden = (slot: number): boolean => decideKeys(this.#moves.factsOf(slot)) === 'hide';
     for (const { name, slots } of this.#byName.values()) {
       if (isReceived(name)) continue;
-      // With older data, a later migration may have brought some of the slots.
-      const foreign = slots.difference(topology.slotsOf(topology.self));
-      if (foreign.count === 0) this.finish(name, true, '');
-      else if (!leavingSlots.slots.intersects(slots) && !this.isUndecided(foreign)) {
+      if (topology.slotsOf(topology.self).includes(slots)) this.finish(name, true, '');
+      else if (!leavingSlots.slots.intersects(slots) && ![...slots].some(isHidden)) {
         this.finish(name, false, importLog.find(name)?.message || INHERITED);
       }
     }
-  }
-
-  /** With durable writes: whether the shard may still get the slots of a migration that has ended here. Their keys stay, hidden. */
-  isUndecided(slots: SlotSet): boolean {
-    return this.#server.ports.cluster?.durable?.moves.keepsSlot(slots.first) === true;
   }
 
   #changed(): void {

@@ -212,7 +212,7 @@ export class SlotImports implements KeyObserver {
     migration.followed.clear();
     this.#dropJoined(migration);
     this.#moves.importLog.add(migration);
-    if (state === 'success' || !this.#moves.shardImports.isUndecided(migration.slots)) {
+    if (state === 'success' || this.#moves.factsOf(migration.slots.first).record !== 'keeps') {
       this.#finishInShard(migration, state);
     }
     this.#hide();

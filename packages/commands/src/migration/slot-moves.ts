@@ -1,9 +1,11 @@
 // The owner of the slots that arrive at this node or leave it. Their keys are hidden from clients, or commands on them wait.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { NO_NODE } from '@slotmesh/topology';
 import type { Services } from '../services/services.ts';
 import type { LoadingServer } from './batch-loader.ts';
 import { ImportLog } from './import-log.ts';
+import type { KeyFacts } from './key-fate.ts';
 import { KeysInTransit } from './keys-in-transit.ts';
 import { LeavingSlots } from './leaving-slots.ts';
 import { OpenSlots } from './open-slots.ts';
@@ -32,6 +34,30 @@ export class SlotMoves {
     this.slotImports = new SlotImports(server, this);
     this.shardImports = new ShardImports(server, this);
     this.importLog = new ImportLog(server.settings);
+  }
+
+  /** The facts for `decideKeys`. Only the server knows another origin, or the copy that an export has made. @internal */
+  factsOf(slot: number): KeyFacts {
+    const { availability, ports } = this.#server;
+    const { topology, durable } = ports.cluster ?? {};
+    const owner = topology?.ownerOf(slot) ?? NO_NODE;
+    const move = this.#moveOf(slot);
+    const isCopied = move !== 'none' && move !== 'keyByKey' && !this.leavingSlots.held.has(slot);
+    return {
+      role: availability.isReplica ? 'replica' : 'primary',
+      owner: owner === NO_NODE ? 'none' : owner === topology?.self ? 'self' : 'other',
+      record: durable?.moves.keepsSlot(slot) ? 'keeps' : durable?.era ? 'lacks' : 'off',
+      move,
+      origin: 'operator',
+      copy: isCopied ? 'confirmed' : 'none',
+    };
+  }
+
+  #moveOf(slot: number): KeyFacts['move'] {
+    if (this.leavingSlots.slots.has(slot)) return 'leaving';
+    if (this.slotImports.slots.has(slot)) return 'arriving';
+    if (this.#server.ports.cluster?.topology.importingSlots.has(slot)) return 'keyByKey';
+    return this.shardImports.slots.has(slot) ? 'inherited' : 'none';
   }
 
   /** Hides the keys of slots that arrive or leave from clients. To be called when these slots have changed. */

@@ -17,6 +17,8 @@ export interface DurableWrites extends DurablePort {
   readonly dataIds: readonly string[];
   /** Whether this replica has every acknowledged write. Null while nothing is promised. */
   readonly isMember: boolean | null;
+  /** @internal */
+  readonly moves: DurablePort['moves'] & { readonly keptSlots: SlotSet };
   /** What hands these slots over; undefined while the mode is off. */
   commitOf(name: string, slots: SlotSet): SlotCommit | undefined;
 }

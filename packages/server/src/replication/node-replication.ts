@@ -486,7 +486,7 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   /** @internal */
   releaseHistory(id: string): void {
-    this.rescue.release(id);
+    if (id === this.historyId) this.rescue.note('released', true);
   }
 
   savedHistory(): SavedHistory | null {

@@ -1,10 +1,15 @@
 // Before a full synchronization replaces the data, the writes that its snapshot lacks go to the files of lost writes.
 
+import { decideKeys, type KeyFacts, type KeyFate } from '@slotmesh/commands/internal';
 import type { GivenUp, WriteSaver } from '@slotmesh/replication/internal';
 import type { NodeReplicationParts } from './replication-parts.ts';
 
-/** The reset follows a release at once. Later the primary may be gone. */
-const RELEASE_MS = 2000;
+/** A question or an answer about this copy counts this long. Later the node with the other copy may be gone. */
+const VALID_MS = 2000;
+const LEAVING = { role: 'replica', owner: 'other', record: 'off', move: 'leaving' } as const;
+
+/** `released`: an operator has seen that the primary runs. That counts only for a reset. */
+type OtherCopy = KeyFacts['copy'] | 'released';
 
 interface Attempt {
   /** Names the writes. The link may break, and its successor ask for the same ones. */
@@ -14,8 +19,6 @@ interface Attempt {
 }
 
 export class WriteRescue {
-  /** This node joins another shard, and the owners of its keys have them. Null: that is not known yet. */
-  isLeavingShard: boolean | null = false;
   /** The node whose stream this process had last. Empty: its own. Null: it has only loaded the files of a replica. */
   sourceId: string | null = null;
   readonly #parts: NodeReplicationParts;
@@ -23,7 +26,7 @@ export class WriteRescue {
   #attempt: Attempt | null = null;
   /** The key of the last attempt that has failed. */
   #failedKey: string | null = null;
-  #released = { historyId: '', untilMs: 0 };
+  #other = { copy: 'none' as OtherCopy, untilMs: 0 };
 
   constructor(parts: NodeReplicationParts, primaryId: () => string | undefined) {
     this.#primaryId = primaryId;
@@ -31,9 +34,9 @@ export class WriteRescue {
   }
 
   readonly save: WriteSaver = (writes) => {
-    if (this.isLeavingShard || (writes.forkOffset === null && this.#parts.isBlank()))
-      return 'saved';
-    if (this.isLeavingShard === null) return 'saving';
+    const fate = this.fateIn('sync');
+    if (fate === 'delete' || (writes.forkOffset === null && this.#parts.isBlank())) return 'saved';
+    if (fate === 'keep') return 'saving';
     const key = `${writes.historyId}/${writes.offset}/${writes.forkOffset}`;
     const { outcome } = this.#attempt?.key === key ? this.#attempt : this.#begin(key, writes);
     if (outcome === 'failed') {
@@ -64,17 +67,18 @@ export class WriteRescue {
     return true;
   }
 
-  /** An operator has seen that the primary which writes this history is running. */
-  release(historyId: string): void {
-    this.#released = { historyId, untilMs: this.#parts.host.time.monotonicMs() + RELEASE_MS };
+  /** Notes whether other nodes have all writes of this copy. */
+  note(copy: OtherCopy, expires = false): void {
+    const validMs = expires ? VALID_MS : Number.POSITIVE_INFINITY;
+    this.#other = { copy, untilMs: this.#parts.host.time.monotonicMs() + validMs };
   }
 
-  /** Whether other nodes are known to have all writes of this replica, which is in that history. */
-  isRedundant(historyId: string): boolean {
-    const isReleased =
-      historyId === this.#released.historyId &&
-      this.#parts.host.time.monotonicMs() <= this.#released.untilMs;
-    return isReleased || this.isLeavingShard === true;
+  /** What becomes of this copy if a full synchronization or a reset replaces it now. */
+  fateIn(cause: 'sync' | 'reset'): KeyFate {
+    let copy =
+      this.#parts.host.time.monotonicMs() > this.#other.untilMs ? 'none' : this.#other.copy;
+    if (copy === 'released') copy = cause === 'reset' ? 'confirmed' : 'none';
+    return decideKeys({ ...LEAVING, origin: 'shard', copy });
   }
 
   /** The data stay, or have been replaced. */
@@ -82,7 +86,7 @@ export class WriteRescue {
     this.sourceId = this.#primaryId() ?? '';
     this.#cancel();
     this.#failedKey = null;
-    this.isLeavingShard = false;
+    this.note('none');
   }
 
   #cancel(): void {

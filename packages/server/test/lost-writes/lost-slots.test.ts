@@ -75,6 +75,25 @@ describe('a slot that is taken by force', () => {
     expect(shards.saved).toEqual(['0: b']);
   });
 
+  test('is still saved if its primary migrates all other slots before the disk is repaired', () => {
+    const shards = new Shards();
+    const { disk } = shards.nodes[P];
+    const full = { code: 'ENOSPC', step: 'write' };
+    disk.intercept = ({ path }, proceed) => proceed(path.includes('set-aside') ? full : undefined);
+    shards.takeByForce();
+    const rest = `SLOTSRANGE 0 ${SLOT - 1} ${SLOT + 1} 5460`;
+    expect(shards.ask(P, `CLUSTER MIGRATESLOTS ${rest} NODE ${shards.idOf(RIVAL)}`)).toBe('OK');
+    shards.until(() => String(shards.ask(P, 'ROLE')).startsWith('slave'));
+    shards.advance(1000);
+    expect(shards.holds(P)).toBe(true);
+    disk.intercept = null;
+    shards.until(() => !shards.holds(P));
+    const files = [...disk.files].filter(([path]) => path.includes('.lost-'));
+    expect(files.map(([, file]) => latin1(file))).toEqual([
+      expect.stringContaining(latin1(encodeCommand(['SET', 'b', '1']))),
+    ]);
+  });
+
   test('is deleted by a node that keeps no files', () => {
     const shards = new Shards(false, {});
     shards.takeByForce();
@@ -92,6 +111,20 @@ test.each([
   shards.ask(owner, 'CLUSTER BUMPEPOCH');
   shards.advance(2000);
   expect([shards.holds(P), shards.saved]).toEqual([true, saved]);
+});
+
+test('the keys of a released slot are saved when a full disk is repaired, and stay visible', () => {
+  const shards = new Shards();
+  const { disk } = shards.nodes[P];
+  const full = { code: 'ENOSPC', step: 'write' };
+  disk.intercept = ({ path }, proceed) => proceed(path.includes('set-aside') ? full : undefined);
+  shards.ask(P, `CLUSTER DELSLOTS ${SLOT}`);
+  shards.takeByForce();
+  shards.advance(1000);
+  expect([shards.ask(P, 'KEYS b'), shards.saved]).toEqual([['b'], []]);
+  disk.intercept = null;
+  shards.advance(12_000);
+  expect([shards.ask(P, 'KEYS b'), shards.saved]).toEqual([['b'], ['0: b']]);
 });
 
 describe.each([false, true])('with durable writes %s, no file is left by', (isOn) => {
@@ -172,6 +205,7 @@ test.each(['nothing', 'a restart', 'a failover'])(
       shards.start(RIVAL);
     }
     shards.advance(3000);
+    expect(shards.holds(target)).toBe(event === 'nothing');
     shards.migrate(SLOT, SLOT, P, target);
     shards.until(() => shards.ask(target, 'GET b') === '1');
     expect(shards.saved).toEqual([`${target}: {b}left`]);

@@ -47,7 +47,7 @@ export interface CopyGuardParts {
     readonly lostWrites: { dropped(cause: string): void };
   };
   readonly cluster: ClusterNode;
-  readonly roles: { hasOwnKeys(): boolean };
+  readonly roles: { readonly lostSlots: { hasOwnKeys(): boolean } };
   readonly file: TableFile;
   readonly host: Host;
 }
@@ -80,9 +80,7 @@ export class CopyGuard implements ClusterFeature {
 
   constructor(parts: CopyGuardParts) {
     this.#parts = parts;
-    this.#exit = new ShardExit(parts.cluster, parts.server.replication, parts.host.time, () =>
-      parts.roles.hasOwnKeys(),
-    );
+    this.#exit = new ShardExit(parts.cluster, parts.server.replication, parts.roles.lostSlots);
     this.#positions = new ShardPositions(parts.cluster, parts.server.replication, parts.host.time);
   }
 

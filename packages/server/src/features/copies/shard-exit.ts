@@ -10,69 +10,64 @@ import { latin1Bytes } from '@slotmesh/resp/internal';
 import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { NodeReplication } from '../../replication/node-replication.ts';
-import type { HostTime } from '../../runtime/host.ts';
 
 export const EXIT_MESSAGE_TYPE = 8;
-/** Without an answer in this time, the replica saves its copy. */
-const ANSWER_MS = 2000;
 
 export class ShardExit {
   /** The last history that this process has begun as a primary. */
   ownHistoryId = '';
   readonly #cluster: ClusterNode;
   readonly #replication: NodeReplication;
-  readonly #time: HostTime;
-  readonly #hasOwnKeys: () => boolean;
+  readonly #keys: { hasOwnKeys(): boolean };
   /** The shard whose stream this node had last. */
   #shardId = '';
-  /** Null unless this replica keeps asking. */
-  #asked: { readonly member: string; untilMs: number } | null = null;
+  /** The former primary; null unless this replica keeps asking it. */
+  #asked: string | null = null;
 
-  constructor(
-    cluster: ClusterNode,
-    replication: NodeReplication,
-    time: HostTime,
-    hasOwnKeys: () => boolean,
-  ) {
+  constructor(cluster: ClusterNode, replication: NodeReplication, keys: { hasOwnKeys(): boolean }) {
     this.#cluster = cluster;
     this.#replication = replication;
-    this.#time = time;
-    this.#hasOwnKeys = hasOwnKeys;
+    this.#keys = keys;
   }
 
   /** To be called before replication follows `primary`. */
   follows(primary: NodeIndex): void {
     const { topology } = this.#cluster;
-    const { isLinkUp, historyId, rescue, machine } = this.#replication;
+    const { role, isLinkUp, historyId, rescue, machine } = this.#replication;
     const former = topology.find(machine.primaryAddress?.nodeId ?? '');
     if (former === primary) return;
     const shardId = topology.shardIdOf(primary);
-    if (isOfShard(historyId, shardId) || (shardId !== '' && shardId === this.#shardId)) {
-      rescue.isLeavingShard = false;
+    if (role === 'primary') {
+      rescue.note(isOfShard(historyId, shardId) || this.#keys.hasOwnKeys() ? 'none' : 'confirmed');
       return;
     }
-    if (former === NO_NODE || rescue.isLeavingShard !== false) return;
+    if (isOfShard(historyId, shardId) || (shardId !== '' && shardId === this.#shardId)) {
+      rescue.note('none');
+      return;
+    }
+    if (former === NO_NODE || rescue.fateIn('sync') !== 'save') return;
     if (topology.isPfail(former) || topology.isFail(former)) return;
     const isOurs = [this.#shardId, topology.shardIdOf(former)].some((id) =>
       isOfShard(historyId, id),
     );
+    this.#asked = isOurs ? topology.idOf(former) : null;
     // Redis and Valkey would not answer, so their link has to do.
-    rescue.isLeavingShard = isOurs ? null : isLinkUp;
-    this.#asked = null;
-    if (!isOurs) return;
-    this.#asked = { member: topology.idOf(former), untilMs: this.#time.monotonicMs() + ANSWER_MS };
+    if (isOurs) rescue.note('asked', true);
+    else if (isLinkUp) rescue.note('confirmed');
     // A primary that has migrated its last slot may be removed a moment later.
-    this.#send(this.#asked.member, `?${historyId}`);
+    this.#ask();
   }
 
   tick(): void {
     const { topology } = this.#cluster;
-    const { isLinkUp, historyId, rescue } = this.#replication;
-    if (isLinkUp) this.#shardId = topology.shardIdOf(topology.self);
-    if (rescue.isLeavingShard === false) this.#asked = null;
-    if (this.#asked === null) return;
-    if (this.#time.monotonicMs() > this.#asked.untilMs) rescue.isLeavingShard = false;
-    else this.#send(this.#asked.member, `?${historyId}`);
+    if (this.#replication.isLinkUp) this.#shardId = topology.shardIdOf(topology.self);
+    this.#ask();
+  }
+
+  #ask(): void {
+    const { historyId, rescue } = this.#replication;
+    if (this.#asked === null || rescue.fateIn('sync') === 'save') this.#asked = null;
+    else this.#send(this.#asked, `?${historyId}`);
   }
 
   receive(member: string, payload: Uint8Array): void {
@@ -82,17 +77,17 @@ export class ShardExit {
       this.#send(member, `${this.#holdsWrites() ? '' : '!'}${this.ownHistoryId}`);
     }
     if (this.#asked === null || text.replace(/^!/, '') !== historyId) return;
-    rescue.isLeavingShard ??= true;
-    if (text === historyId) this.#asked.untilMs = this.#time.monotonicMs() + ANSWER_MS;
-    else this.#asked = null;
+    if (rescue.fateIn('sync') !== 'save') rescue.note('confirmed', text === historyId);
+    if (text !== historyId) this.#asked = null;
   }
 
   /** Whether the end of this process could lose writes of its own history. */
   #holdsWrites(): boolean {
     const { topology } = this.#cluster;
     const { role, historyId, rescue } = this.#replication;
-    if (role === 'primary') return topology.slotsOf(topology.self).count > 0 || this.#hasOwnKeys();
-    return historyId === this.ownHistoryId && !rescue.isLeavingShard;
+    if (role === 'primary')
+      return topology.slotsOf(topology.self).count > 0 || this.#keys.hasOwnKeys();
+    return historyId === this.ownHistoryId && rescue.fateIn('sync') !== 'delete';
   }
 
   #send(member: string, text: string): void {

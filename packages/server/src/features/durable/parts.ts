@@ -41,7 +41,7 @@ export interface DurableParts {
   readonly barrier: ReplyBarrier;
   readonly appendOnly: AppendOnly;
   readonly roles: {
-    slotsLost(slots: readonly number[], deleteKeys: boolean): void;
+    readonly lostSlots: { settle(): void };
     emptyData(): void;
   };
 }

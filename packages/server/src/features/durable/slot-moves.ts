@@ -1,10 +1,8 @@
 // Slots of a shard with durable writes: which migrations may begin, and how gossip, clients and keys follow the shard's record.
-//
-// Only a leader deletes keys. Any other primary may not know yet that its shard has been given their slots.
 
 import type { DurableMovePort, IncomingSlots } from '@slotmesh/commands';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type Move, type Moves, parseParty, type ShardRecord } from '@slotmesh/durability';
+import { type Move, parseParty } from '@slotmesh/durability';
 import { NO_NODE } from '@slotmesh/topology';
 import type { EmptyShard } from './empty-shard.ts';
 import type { DurableParts, RuleOwner } from './parts.ts';
@@ -21,14 +19,8 @@ export class SlotMoves implements DurableMovePort {
   /** As commands were last told. */
   #withheld = SlotSet.EMPTY;
   #wasDown = false;
-  #wasOn = false;
   /** The move that the numbered messages were last told of. */
   #noted: Move | null = null;
-  /** The term and the note at the last search for keys of other shards. */
-  #swept: { readonly moves: Moves | null; readonly note: Move | null } = {
-    moves: null,
-    note: null,
-  };
 
   constructor(parts: DurableParts, emptyShard: EmptyShard, owner: RuleOwner) {
     this.#parts = parts;
@@ -67,7 +59,7 @@ export class SlotMoves implements DurableMovePort {
     }
     if (moves === null || record.phase !== 'on') return NOT_READY;
     // A migration begins by deleting the keys of its slots.
-    return slots.intersects(this.#keptSlots(record, moves)) ? OTHER_MOVE : null;
+    return slots.intersects(this.keptSlots) ? OTHER_MOVE : null;
   }
 
   prepare({ name, slots }: IncomingSlots, source: string): string | null {
@@ -83,13 +75,15 @@ export class SlotMoves implements DurableMovePort {
   // ---- keys and clients --------------------------------------------------------------------------------------------
 
   keepsSlot(slot: number): boolean {
-    const { record, moves } = this.#owner.machine;
-    if (record?.phase !== 'on') return false;
-    return moves === null || record.slots.has(slot) || moves.note?.slots.has(slot) === true;
+    return this.keptSlots.has(slot);
   }
 
-  #keptSlots({ slots }: ShardRecord, { note }: Moves): SlotSet {
-    return slots.union(note?.slots ?? SlotSet.EMPTY);
+  /** A node that does not lead keeps all keys: it may not know yet that its shard has been given their slots. */
+  get keptSlots(): SlotSet {
+    const { record, moves } = this.#owner.machine;
+    if (record?.phase !== 'on') return SlotSet.EMPTY;
+    if (moves === null) return SlotSet.ALL;
+    return moves.note === null ? record.slots : record.slots.union(moves.note.slots);
   }
 
   /** Hot path in the mode. To be called whenever the rules have settled. */
@@ -109,32 +103,7 @@ export class SlotMoves implements DurableMovePort {
       this.#withheld = slots;
     }
     this.#wasDown = isDown;
-    if (this.#wasOn && record?.phase !== 'on') this.#giveUpKept();
-    this.#wasOn = record?.phase === 'on';
-    if (record?.phase !== 'on' || moves === null) return;
-    const { note } = moves;
-    if (moves === this.#swept.moves && note === this.#swept.note) return;
-    this.#swept = { moves, note };
-    if (note === null) this.#deleteStrays(record, moves);
-  }
-
-  /** A primary can lose its slots, and with them its record, before it has led. No leader will look after the keys that it has kept. */
-  #giveUpKept(): void {
-    const { server, cluster } = this.#parts;
-    const owned = [...SlotSet.ALL].filter((slot) => cluster.topology.ownerOf(slot) !== NO_NODE);
-    server.processor.moves.givesUpLeftovers(SlotSet.from(owned));
-  }
-
-  #deleteStrays(record: ShardRecord, moves: Moves): void {
-    const { server, cluster, roles } = this.#parts;
-    const { topology } = cluster;
-    const kept = this.#keptSlots(record, moves)
-      .union(topology.slotsOf(topology.self))
-      .union(server.processor.moves.slotImports.slots);
-    const strays = [...SlotSet.ALL.difference(kept)].filter((slot) =>
-      server.keyspace.databases.some((database) => database.countInSlot(slot) > 0),
-    );
-    if (strays.length > 0) roles.slotsLost(strays, true);
+    this.#parts.roles.lostSlots.settle();
   }
 
   // ---- gossip ------------------------------------------------------------------------------------------------------
