@@ -2,9 +2,10 @@
 
 import { Redis as Upstash } from '@upstash/redis';
 import { Redis } from 'ioredis';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../../scripts/testing/eventually.ts';
 import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
+import { Attachment } from '../../src/embedded/shared/attachment.ts';
 import { afterWaiting } from '../../src/embedded/shared/blocked-commands.ts';
 import { openApart } from '../support/open-apart.ts';
 
@@ -75,6 +76,20 @@ describe.each(['alone', 'holder', 'attached'])('db.rest: %s', (role) => {
     await expect(send(['incr', 'n'])).rejects.toMatchObject({ code: 'NOPERM' });
     expect(await db.call('GET', 'n')).toBe('1');
   });
+});
+
+it('serves db.rest with the requests that a holder of 0.6.0 knows', async () => {
+  const spy = vi.spyOn(Attachment.prototype, 'request');
+  onTestFinished(() => spy.mockRestore());
+  const [, db] = await holderAndAttached();
+  spy.mock.contexts[0].servesUpstash = false;
+  const body = [
+    ['set', 'k', 1],
+    ['copy', 'k', 'k'],
+  ];
+  const replies = [db.rest.request({ path: ['multi-exec'], body }), db.call('GET', 'k')];
+  expect(await Promise.all(replies)).toEqual([[{ result: 'OK' }, { result: 0 }], '1']);
+  expect(spy.mock.calls.map(([{ type }]) => type)).not.toContain('upstash');
 });
 
 describe('a change of the holder', () => {
