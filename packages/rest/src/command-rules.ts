@@ -11,7 +11,9 @@ const WORDS_MAX = 16;
 
 /** Upstash's text, which programs look for. Its client sends undefined and NaN as null. */
 export const NULL_ARGUMENT = 'ERR null args are not supported';
+/** The error for an argument that is an array or an object. */
 export const NESTED_ARGUMENT = 'ERR unsupported arg type: an array or an object';
+/** The error for a command without a name. */
 export const EMPTY_COMMAND = 'ERR empty command';
 
 const each = (names: string, ...rule: Rule): [string, Rule][] =>
