@@ -32,6 +32,12 @@ const minify = {
   codegen: { removeWhitespace: true },
 };
 
+/** The library for CommonJS is a further copy of the server, and mostly runs in tests. So its size counts more than its speed. */
+const compressed = {
+  ...minify,
+  compress: { keepNames: { function: true, class: true }, target: 'es2022' },
+};
+
 /**
  * Both entries, which share the server.
  * @param {'esm' | 'cjs'} format
@@ -52,7 +58,13 @@ function library(format, dir, testing) {
     external: ['@slotmesh/proxy'],
     transform: { inject },
     // Jest has no `import()` in CommonJS.
-    output: { format, dir, chunkFileNames: 'library-[name].js', minify, dynamicImportInCjs: false },
+    output: {
+      format,
+      dir,
+      chunkFileNames: 'library-[name].js',
+      minify: format === 'cjs' ? compressed : minify,
+      dynamicImportInCjs: false,
+    },
   };
 }
 
