@@ -95,6 +95,28 @@ it('repeats the read of a collection after one silent node, but not after two', 
   expect(replies).toEqual([expect.stringContaining('may have stopped the node')]);
 });
 
+it('repeats a read of a durable shard at its second silent primary, but at no third one', () => {
+  const { send, router, table, take, replies } = start();
+  const lead = (primary: number) =>
+    table.update([[{ start: 0, end: 16383, primary: node(primary), replicas: [] }]]);
+  const lose = (nowMs: number) => {
+    const request = take();
+    router.clear(request);
+    router.lost(nowMs, request, true, true);
+  };
+  send(0, 'HGETALL a');
+  lose(0);
+  lead(2);
+  router.wake(1000);
+  lose(1000);
+  router.wake(3000);
+  expect(replies).toEqual([]);
+  lose(3000);
+  lead(3);
+  router.wake(5000);
+  expect(replies).toEqual([expect.stringContaining('may have stopped the node')]);
+});
+
 it('repeats a read that has overtaken a refused write', () => {
   const { send, reply, router, replies, sentNow } = start();
   send(0, 'INCR a');

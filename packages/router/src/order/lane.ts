@@ -95,6 +95,8 @@ export class PendingRequest extends ReplyPlace {
   stallCount = 0;
   /** The node of the last of those times. */
   stalledAt: ClusterNode | null = null;
+  /** The only node at which this request may be repeated, because two have fallen silent with it. */
+  boundTo: ClusterNode | null = null;
   /** Set by `RequestRouter.clear`, for the loss that is reported next; and how often that has happened. */
   isCleared = false;
   clearedCount = 0;

@@ -56,6 +56,7 @@ const BLOCKED_MS_MIN = 250;
 const BLAMES_MAX = 4;
 /** The error for a write whose connection broke. */
 export const LOST = 'ERR connection to the node lost, the command may have been executed';
+const BLAMED = `${LOST}. It is not repeated, because it may have stopped the node`;
 /** The cursor of one node means something else at another. */
 const HAS_CURSOR: ReadonlySet<string | undefined> = new Set(['hscan', 'sscan', 'zscan']);
 const encoder = new TextEncoder();
@@ -320,11 +321,14 @@ export class RequestRouter {
       isCleared || (pending.clearedCount > 0 && hazard !== 'crash')
         ? mayHaveStoppedTwo(hazard, pending.stallCount, pending.clearedCount)
         : mayHaveStoppedNode(hazard, pending.stallCount);
+    // A second silent node of a durable shard may only have waited for its replicas. Repeating a read there endangers no successor.
+    const mayStay = hazard === 'slow' && pending.clearedCount > 0;
+    if (isSuspect && mayStay) pending.boundTo = pending.stalledAt;
     if (wasSent && !isRead && !isCleared) {
       this.#failOvertaken(lane, pending);
       this.#fail(pending, LOST);
-    } else if (wasSent && isSuspect) {
-      this.#fail(pending, `${LOST}. It is not repeated, because it may have stopped the node`);
+    } else if (wasSent && isSuspect && !mayStay) {
+      this.#fail(pending, BLAMED);
     } else if (!this.#postpone(nowMs, pending, 'noReply')) {
       const cause = causeOf(this.#effects.obstacle?.(lane.node));
       this.#fail(pending, `CLUSTERDOWN the node of slot ${lane.slot} cannot be reached${cause}`);
@@ -384,6 +388,8 @@ export class RequestRouter {
           const cause = causeOf(obstacle);
           this.#fail(request, `CLUSTERDOWN no node is known for slot ${lane.slot}${cause}`);
         }
+      } else if (request.boundTo !== null && node !== request.boundTo) {
+        this.#fail(request, BLAMED);
       } else if (request.wait !== null && !prepareBlocking(nowMs, request)) {
         this.#fail(
           request,
