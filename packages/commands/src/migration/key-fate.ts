@@ -3,6 +3,7 @@
 /** `keep`: the keys stay as they are. `save`: they go to a file of lost writes, and that file then confirms the `copy`. */
 export type KeyFate = 'serve' | 'hide' | 'keep' | 'save' | 'delete';
 
+/** The present state of one slot at one node. */
 export interface KeyFacts {
   readonly role: 'primary' | 'replica';
   /** By this node's table. */
@@ -19,6 +20,7 @@ export interface KeyFacts {
 
 const GIVEN_UP = { none: 'save', asked: 'keep', confirmed: 'delete' } as const;
 
+/** The first line that applies decides. Keys are deleted only when a copy is confirmed. */
 export function decideKeys({ role, owner, record, move, origin, copy }: KeyFacts): KeyFate {
   if (move === 'leaving') return GIVEN_UP[copy];
   if (move === 'arriving') return 'hide';
