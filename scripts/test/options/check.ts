@@ -20,7 +20,7 @@ const ALSO_RIGHT = new Map<unknown, RegExp>([
     /^(AofWriter|Memory|DatasetLoader|Restore|Session|Simulation).* (id|seed|unixStartMs|nowMs)$| (backlog|selfOffset|processId)$|^FormOptions timeoutMs$/,
   ],
   ['soon', /^LoggerOptions processId$/],
-  [7, /^FormOptions password$/],
+  [7, /^FormOptions password$|^MigrateSlotsOptions slots$/],
   [true, /^(Form|Dashboard)Options tls$/],
 ]);
 

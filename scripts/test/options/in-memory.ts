@@ -188,7 +188,7 @@ check<MigrateSlotsOptions>(
     ...{ slots: '0-9', to: ID, signal: { aborted: false }, credentials: { password: 'p' } },
     ...{ keyByKey: true, keysPerMigrate: 1, keysPerSecond: 1, slotsAtOnce: 1, replaceKeys: true },
     ...{ patienceMs: 1, replyTimeoutMs: 1, migrateTimeoutMs: 1 },
-    ...{ onProgress: ignore, onNote: ignore },
+    ...{ from: ID, reason: 'balance', ignoreMemory: true, onProgress: ignore, onNote: ignore },
   },
   // Right options get as far as the client.
   (options) =>

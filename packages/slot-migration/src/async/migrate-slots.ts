@@ -25,9 +25,12 @@ export interface MigrateSlotsOptions extends Omit<CoordinatorOptions, 'seeds' | 
 
 /** The coordinator checks the other options. */
 const RULES: OptionRules<
-  Pick<MigrateSlotsOptions, 'from' | 'signal' | 'onProgress' | 'onNote'> & { timeLimitMs?: never }
+  Pick<MigrateSlotsOptions, 'from' | 'reason' | 'signal' | 'onProgress' | 'onNote'> & {
+    timeLimitMs?: never;
+  }
 > = {
   from: option.matching('a node id or host:port', (value) => typeof value === 'string'),
+  reason: option.matching('a text', (value) => typeof value === 'string'),
   signal: option.matching('an AbortSignal', (value) => typeof Object(value).aborted === 'boolean'),
   onProgress: option.callback,
   onNote: option.callback,
@@ -37,7 +40,7 @@ const RULES: OptionRules<
 const NAMES: Record<keyof MigrateSlotsOptions | keyof typeof RULES, unknown> = {
   ...RULES,
   ...{ slots: true, to: true, credentials: true, keyByKey: true, replaceKeys: true },
-  ...{ reason: true, ignoreMemory: true },
+  ...{ ignoreMemory: true },
   ...{ keysPerMigrate: true, keysPerSecond: true, slotsAtOnce: true },
   ...{ patienceMs: true, replyTimeoutMs: true, migrateTimeoutMs: true },
 };
