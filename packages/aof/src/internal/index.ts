@@ -3,5 +3,5 @@
 export { reportOn } from '../folder/file-report.ts';
 export { type Generation, generationsOf, Timeline } from '../folder/timeline.ts';
 export { LastChanges } from '../last-changes.ts';
-export { parseSeal } from '../seal.ts';
+export { HISTORY_PREFIX, parseSeal, type Seal } from '../seal.ts';
 export { isOpenAfter } from '../transactions.ts';

@@ -4,6 +4,7 @@ import { type AofFile, AofReader, type FileReport } from '@slotmesh/aof';
 import { reportOn } from '@slotmesh/aof/internal';
 import type { Task } from '../import/tasks.ts';
 import { HEAD_BYTES, readBaseHead } from './base-head.ts';
+import { ForkWatch } from './given-up.ts';
 import type { NodeFiles } from './node-files.ts';
 import type { LoggedData } from './ports.ts';
 import { type State, StateFinder, type StateVisitor } from './states.ts';
@@ -33,7 +34,7 @@ function* walk(
   const { generations, listing, slots } = files;
   const { base } = generations[first];
   const reports: FileReport[] = [];
-  const finder = new StateFinder(visitor);
+  const finder = new StateFinder(visitor, new ForkWatch(files.present));
   if (base === null || files.sizeOf(base.name) === null) return { reports, rdb: null, last: first };
   yield* files.fetch(base, HEAD_BYTES);
   const head = readBaseHead(

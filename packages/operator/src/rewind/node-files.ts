@@ -3,6 +3,7 @@
 import type { AofFile, AofFiles, Manifest } from '@slotmesh/aof';
 import { type Generation, generationsOf } from '@slotmesh/aof/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { CopyPosition } from '@slotmesh/replication/internal';
 import { ReplyError } from '@slotmesh/resp';
 import { textOf } from '@slotmesh/resp/internal';
 import type { Server } from '../import/connection.ts';
@@ -39,19 +40,23 @@ export interface NodeFilesParts {
   readonly listing: Listing;
   /** Null unless it is the primary of a shard. */
   readonly slots: SlotSet | null;
+  /** Where the primaries of all shards stand. */
+  readonly present: readonly CopyPosition[];
 }
 
 export class NodeFiles implements AofFiles {
   readonly server: Server;
   readonly listing: Listing;
   readonly slots: SlotSet | null;
+  readonly present: readonly CopyPosition[];
   /** The oldest first. */
   readonly generations: readonly Generation[];
   readonly #job: Job;
   readonly #scratch: Scratch;
   readonly #prefix: string;
 
-  constructor({ job, scratch, server, listing, slots }: NodeFilesParts) {
+  constructor({ job, scratch, server, listing, slots, present }: NodeFilesParts) {
+    this.present = present;
     this.server = server;
     this.listing = listing;
     this.slots = slots;

@@ -1,6 +1,7 @@
 // The histories of all nodes together. The cluster reaches a time if they have the data of each slot at that time, from one shard.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { parsePosition } from '@slotmesh/replication/internal';
 import { briefly } from '@slotmesh/slot-migration/internal';
 import { failureOf, refuse } from '../import/errors.ts';
 import type { Job } from '../import/job.ts';
@@ -48,10 +49,11 @@ export class Reach {
   /** Lists the files of all nodes that answer. @throws Disruption, ImportError */
   static *open(job: Job, scratch: Scratch, shards: readonly Shard[]): Task<Reach> {
     const found = new Map<NodeFiles, SlotSet>();
+    const present = shards.flatMap(({ info }) => parsePosition(info.get('copy_position')) ?? []);
     for (const server of shards) {
       const listing = yield* listFiles(job, server);
       found.set(
-        new NodeFiles({ job, scratch, server, listing, slots: server.slots }),
+        new NodeFiles({ job, scratch, server, listing, slots: server.slots, present }),
         server.slots,
       );
     }
@@ -61,7 +63,7 @@ export class Reach {
       const slots = shards.find((shard) => shard.node === node.primary)?.slots ?? SlotSet.EMPTY;
       const add = function* (): Task<void> {
         const listing = yield* listFiles(job, server);
-        found.set(new NodeFiles({ job, scratch, server, listing, slots: null }), slots);
+        found.set(new NodeFiles({ job, scratch, server, listing, slots: null, present }), slots);
       };
       yield* failureOf(add());
     }

@@ -2,6 +2,7 @@
 //
 // The primary has written a note of the time before its writes. So the data before a note are those of all times since the previous
 // note. A note that a new primary has written may follow writes that had none. Those count from the time at which this node got them.
+// A note counts only if the shard has kept it: a replaced primary knows nothing of its successor's writes.
 
 import type { AofReader } from '@slotmesh/aof';
 import { isOpenAfter, parseSeal } from '@slotmesh/aof/internal';
@@ -11,6 +12,7 @@ import { latin1 } from '@slotmesh/resp';
 import { isWord } from '@slotmesh/resp/internal';
 import { parseImportRecord, parseNoteSlots, rewindOf } from '@slotmesh/slot-migration/internal';
 import { type BaseHead, IMPORT_FIELD } from './base-head.ts';
+import type { ForkWatch } from './given-up.ts';
 
 /** A write that has reached a file this soon after the last note belongs to that note. */
 const DELAY_MS_MAX = 2000;
@@ -47,6 +49,9 @@ export interface StateVisitor {
 
 export class StateFinder {
   readonly #visitor: StateVisitor;
+  readonly #forks: ForkWatch;
+  /** They wait for the seal behind the note that has ended them. */
+  #unsealed: State[] = [];
   #file = 0;
   /** The end of the last command outside a transaction. */
   #wholeEnd = 0;
@@ -62,13 +67,14 @@ export class StateFinder {
   /** A base of commands has the data of one time only. */
   #isInBase = false;
 
-  constructor(visitor: StateVisitor) {
+  constructor(visitor: StateVisitor, forks: ForkWatch) {
+    this.#forks = forks;
     this.#visitor = visitor;
   }
 
   /** The time of the last note, or else of the last write. No later state begins before it, unless a clock was set back. */
   get timeMs(): number {
-    return this.#noteMs ?? this.#writtenMs;
+    return this.#unsealed.at(0)?.fromMs ?? this.#noteMs ?? this.#writtenMs;
   }
 
   takeBase({ timeMs, note, importRecord }: BaseHead): void {
@@ -85,9 +91,19 @@ export class StateFinder {
   }
 
   comment(reader: AofReader): void {
-    if (this.#writtenMs !== NEVER && !this.#isInBase) return;
-    const seal = parseSeal(reader.bytes(reader.entryStart, reader.entryEnd));
-    if (seal !== null) this.#writtenMs = seal.timeMs;
+    const bytes = reader.bytes(reader.entryStart, reader.entryEnd);
+    const seal = parseSeal(bytes);
+    if (seal === null) {
+      this.#forks.comment(bytes);
+      return;
+    }
+    if (this.#writtenMs === NEVER || this.#isInBase) this.#writtenMs = seal.timeMs;
+    if (this.#forks.isGivenUp(seal)) this.#unsealed = [];
+    else this.#report();
+  }
+
+  #report(): void {
+    for (const state of this.#unsealed.splice(0)) this.#visitor.state(state);
   }
 
   command(reader: AofReader): void {
@@ -112,6 +128,7 @@ export class StateFinder {
   /** The files are those of the present primary, which has had no further write until `nowMs`. */
   end(nowMs: number, slots: SlotSet): void {
     this.#close(nowMs + 1, slots, false);
+    this.#report();
   }
 
   #note(words: readonly string[]): void {
@@ -138,7 +155,7 @@ export class StateFinder {
     const fromMs = isNoted ? noteMs : this.#writtenMs;
     const slots = noteMs === null ? nextSlots : this.#slots;
     if (fromMs >= toMs || slots === null || this.#import === 'incomplete') return;
-    this.#visitor.state({
+    this.#unsealed.push({
       fromMs,
       toMs,
       slots,

@@ -173,6 +173,39 @@ describe('a whole rewind', () => {
     expect(site.ask('GET', 'a')).toBe('1');
   });
 
+  it.each([false, true])(
+    'does not take a time from a primary that had been replaced; by a takeover that failed: %s',
+    (isTakeover) => {
+      const site = protectedStore();
+      const [first] = primaries(site);
+      const others = range(3).filter((node) => node !== first);
+      const stale = isTakeover ? others[0] : first;
+      const rest = range(3).filter((node) => node !== stale);
+      const write = (key: string) => site.servers.connect(stale).send(['SET', key, '1'], () => 0);
+      site.ask('SET', 'a', 'before');
+      for (const node of rest) site.servers.setCut(stale, node, true);
+      if (isTakeover) site.call(stale, 'CLUSTER', 'FAILOVER', 'TAKEOVER');
+      else site.call(rest[0], 'CLUSTER', 'FAILOVER', 'TAKEOVER');
+      const leader = isTakeover ? first : rest[0];
+      write('lost 1');
+      site.servers.advance(100);
+      site.servers.connect(leader).send(['SET', 'a', 'right'], () => 0);
+      site.servers.advance(100);
+      const time = mark(site);
+      write('lost 2');
+      until(site, () => site.call(leader, 'SET', 'a', 'later') === 'OK');
+      site.servers.mendCuts();
+      site.servers.advance(10_000);
+      until(
+        site,
+        () => primaries(site).includes(stale) || !site.call(stale, 'CLUSTER', 'FAILOVER'),
+      );
+      site.servers.advance(3000);
+      rewind(site, { until: time });
+      expect([site.ask('GET', 'a'), site.ask('DBSIZE')]).toEqual(['right', 1]);
+    },
+  );
+
   it('refuses a time that no node has, and names those that they have', () => {
     const { site, time } = filled();
     flush(site);
