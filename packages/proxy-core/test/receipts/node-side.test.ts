@@ -70,6 +70,25 @@ it('a link ends on all nodes when its time is over, which starts again at a succ
   }
 });
 
+it('a member that has skipped a part of the stream learns a link without a connection', () => {
+  const scene = durableShard({}, { 'repl-backlog-size': '16kb' });
+  const { cluster } = scene;
+  const fullSyncs = infoNumber(scene, 0, 'sync_full');
+  cluster.nodes[1].kill();
+  cluster.advance(5000);
+  const { link, ticket } = linkTo(scene, 0, '60');
+  link.send('BLPOP', 'jobs', '0');
+  cluster.advance(10);
+  link.connection.destroy();
+  for (let i = 0; i < 20; i++) cluster.call(0, 'PUBLISH', 'other', new Uint8Array(50_000));
+  heal(scene);
+  cluster.advance(2000);
+  expect(infoNumber(scene, 0, 'sync_full')).toBe(fullSyncs);
+  expect(cluster.call(1, 'CLUSTER', 'FAILOVER')).toBe('OK');
+  heal(scene);
+  expect([leaderOf(scene), close(scene, ticket)]).toEqual([1, [0]]);
+});
+
 it('a peer that never acknowledges takes bounded memory, and its oldest writes are in doubt', () => {
   const scene = durableShard({}, { appendonly: 'no' });
   const { link, ticket } = linkTo(scene, 0);

@@ -23,7 +23,7 @@ import type { DurableReplies } from '../propagation/durable-replies.ts';
 import type { FilePositions } from '../propagation/file-positions.ts';
 import { isUndecided } from '../undecided-node.ts';
 import { ID_BYTES, NoteKind, NoteWriter } from './notes.ts';
-import { ReceiptTable } from './receipt-table.ts';
+import { type LinkReceipts, ReceiptTable } from './receipt-table.ts';
 import { type RecorderParts, ReplyRecorder } from './reply-recorder.ts';
 
 const KEEP_SECONDS_MAX = 24 * 60 * 60;
@@ -236,21 +236,24 @@ export class Receipts {
     this.#tenure = tenure;
     if (tenure === null) return;
     const members = ports.cluster?.durable?.members;
-    const mayHaveNewMember = hasServed && members !== this.#members;
+    const mayHaveNewMember = members !== this.#members;
     this.#members = members;
     for (const [id, link] of this.table.links) {
       const state = this.#sessions.get(id)?.receipts ?? null;
       link.detachedUs = state !== null ? null : hasServed ? (link.detachedUs ?? nowUs) : nowUs;
       if (nowUs - (link.detachedUs ?? nowUs) > link.keepSeconds * 1_000_000) {
         this.#send(this.#note.begin(NoteKind.end, id));
-      } else if (state !== null && mayHaveNewMember) this.#announce(state, link.keepSeconds);
+      } else if (mayHaveNewMember) this.#announce(id, link);
     }
   }
 
-  /** A member that has just been upgraded has skipped the link's notes. */
-  #announce({ id, number }: ReceiptState, keepSeconds: number): void {
-    const isBlocked = this.#sessions.get(id)?.waitsFor?.kind === 'keys';
-    const lastRun = isBlocked ? number - 1 : number;
+  /** A member that has just been upgraded, or has skipped a part of the stream, lacks the link's notes. */
+  #announce(id: string, { doubtUpTo, notes, keepSeconds }: LinkReceipts): void {
+    const session = this.#sessions.get(id);
+    // Without a connection, the last command with an effect is the last one with a note.
+    const lastRun = session?.receipts
+      ? session.receipts.number - Number(session.waitsFor?.kind === 'keys')
+      : Math.max(doubtUpTo, notes.length > 0 ? notes.numberAt(notes.length - 1) : 0);
     this.#send(this.#note.begin(NoteKind.open, id).number(lastRun).number(keepSeconds));
   }
 
