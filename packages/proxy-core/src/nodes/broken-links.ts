@@ -20,6 +20,7 @@ const REPLICATED = CommandFlag.write | CommandFlag.mayReplicate;
 
 interface BrokenLinkHost extends Routing {
   readonly turn: Turn;
+  readonly hasDurableWrites: boolean;
   /** The lowest slot of each primary. */
   lowestSlots(): number[];
 }
@@ -33,10 +34,11 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
   }
   const waiting = requests.filter(({ request }) => writers.has(laneOf(request)));
   for (const { request } of waiting) host.router.suspend(request);
+  // A link that has only read has not asked for receipts, so it does not know the kind of its shard.
+  const isDurable = ticket !== null || link.refusesWrites || host.hasDurableWrites;
   for (const lost of requests) {
     if (writers.has(laneOf(lost.request))) continue;
-    if ((ticket !== null || link.refusesWrites) && lost.wasSent && lost.request.isRead)
-      host.router.clear(lost.request);
+    if (isDurable && lost.wasSent && lost.request.isRead) host.router.clear(lost.request);
     report(lost);
   }
   if (ticket === null || waiting.length === 0) return;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { durableShard, heal, leaderOf, repliesTo, sendLines } from '../support/durable-shard.ts';
-import { VirtualProxy } from '../support/virtual-proxy.ts';
+import { VirtualClient, VirtualProxy } from '../support/virtual-proxy.ts';
 
 const READ_KEY = "return(redis.call('GET',KEYS[1]))";
 
@@ -52,6 +52,34 @@ describe('a read through the proxy', () => {
     primary.kill();
     heal(scene);
     expect(repliesTo(reader, lines)).toEqual(['1', 2, '2']);
+  });
+
+  it('is repeated at a second silent primary, although its link has no receipts', () => {
+    const scene = durableShard();
+    const { cluster } = scene;
+    const [writer, reader] = [scene.connect(), scene.connect()];
+    writer.call('RPUSH', 'list', 'a');
+    expect(reader.call('LRANGE', 'list', '0', '-1')).toEqual(['a']);
+    cluster.setDelay(1, 5);
+    cluster.setDelay(2, 5);
+    cluster.nodes[0].pause();
+    sendLines(scene, reader, ['LRANGE list 0 -1']);
+    cluster.time.advanceUntil(() => leaderOf(scene) > 0, 20_000);
+    const second = leaderOf(scene);
+    // The read waits for this write, which the last replica does not confirm.
+    cluster.nodes[3 - second].disk.intercept = (_, proceed) => cluster.time.after(4000, proceed);
+    new VirtualClient(cluster, cluster.nodes[second]).send('RPUSH', 'list', 'b');
+    const stats = () => new TextDecoder().decode(cluster.call(second, 'INFO', 'commandstats'));
+    for (let i = 0; i < 60 && !stats().includes('lrange:calls=1'); i++) cluster.advance(50);
+    expect(stats()).toContain('lrange:calls=1');
+    cluster.nodes[second].pause();
+    cluster.advance(1000);
+    expect(reader.received).toEqual([]);
+    cluster.nodes[second].resume();
+    cluster.call(second, 'CLIENT', 'KILL', 'TYPE', 'normal');
+    cluster.nodes[3 - second].disk.intercept = undefined;
+    heal(scene);
+    expect(repliesTo(reader, ['LRANGE'])).toEqual([expect.arrayContaining(['a'])]);
   });
 });
 
