@@ -25,9 +25,9 @@ const TABLE = `
   primary  inherited         !self  keeps  *                  hide
   primary  none,keyByKey     !self  keeps  *                  keep
   primary  !leaving,arriving !self  !keeps operator           keep
-  primary  !leaving,arriving other  off    released           save,keep,keep
+  primary  none,inherited    other  off    released           save,keep,keep
   primary  !leaving,arriving none   off    !operator          keep
-  primary  keyByKey          other  off    shard,formerShard  keep
+  primary  keyByKey          other  off    !operator          keep
   primary  none,inherited    other  off    shard,formerShard  save,keep,delete
   primary  keyByKey          !self  lacks  !operator          keep
   primary  none,inherited    !self  lacks  !operator          save,keep,delete

@@ -65,7 +65,7 @@ export class LostSlots {
     const awaitsOwner = (slot: number): boolean =>
       topology.ownerOf(slot) === NO_NODE &&
       this.#countIn(slot) > 0 &&
-      (this.#released.has(slot) || !topology.importingSlots.has(slot));
+      !topology.importingSlots.has(slot);
     const unowned = SlotSet.from([...foreign].filter(awaitsOwner));
     this.#watched = home.union(unowned);
     // An export that ends may settle again, so `foreign` has left `#watched` already.

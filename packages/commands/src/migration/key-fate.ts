@@ -29,9 +29,9 @@ export function decideKeys({ role, owner, record, move, origin, copy }: KeyFacts
     return move === 'inherited' ? 'hide' : 'keep';
   if (owner === 'self')
     return origin === 'formerShard' && record !== 'keeps' ? GIVEN_UP[copy] : 'serve';
+  if (origin === 'operator' || move === 'keyByKey') return 'keep';
   // As in Redis, tools can still fetch the keys of a released slot.
   if (origin === 'released' && record === 'off')
     return owner === 'other' && copy === 'none' ? 'save' : 'keep';
-  if (origin === 'operator' || move === 'keyByKey') return 'keep';
   return owner === 'other' || record === 'lacks' ? GIVEN_UP[copy] : 'keep';
 }

@@ -3,12 +3,16 @@
 // The source cannot simply take them: it refuses keys while the slot is migrating, and afterwards it would tell clients that the keys on
 // the target do not exist. So the two nodes swap their parts, and the result is an ordinary migration in the other direction:
 //
-// 1. The target stops importing. A node that imports a slot takes it by itself when the other node does not claim it.
-// 2. The source gives up the slot. It keeps its keys, because a node deletes them only when it loses a slot by gossip.
+// 1. The target parks the slot.
+// 2. The source gives up the slot and parks it. It keeps its keys, because a node deletes them only when it loses a slot by gossip.
 // 3. The target takes the slot, and migrates it.
-// 4. The source imports the slot.
+// 4. The source imports the slot from the target.
 //
-// Between the steps, clients are redirected in a circle, but get no wrong answer. The tables of the nodes show which step is next.
+// A node *parks* a slot by importing it from a third primary. If it imported from the other node, it would take the slot by itself when
+// that node does not claim it. If it closed the slot, it would drop the keys at a restart or a failover. The slot is closed instead if
+// there is no third primary, or if the target needs several commands for step 3: the end of an import would attract clients too early.
+//
+// Between the steps, clients can be redirected in a circle, but get no wrong answer. The tables of the nodes show which step is next.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { type ClusterView, entryIn } from '../plan/cluster-view.ts';
@@ -53,9 +57,8 @@ export function* reverse(parts: MigrationParts, route: KeyRoute): ClusterTask<vo
     if (!cluster.slotsOf(to).has(slot)) return;
     // The source's next config epoch has to beat the target's, or a late claim of the target would delete the keys.
     yield* awaitEpoch(cluster, from, to);
-    yield* cluster.command(from, [setSlot(slot, 'STABLE'), setSlot(slot, 'IMPORTING', to)]);
-    // Replicas are not told the commands of a transaction.
-    yield* cluster.command(to, [setSlot(slot, 'MIGRATING', from)]);
+    const closing = cluster.views.get(from)?.migrating.has(slot) ? [setSlot(slot, 'STABLE')] : [];
+    yield* cluster.command(from, [...closing, setSlot(slot, 'IMPORTING', to)]);
   });
   yield* cluster.look();
 }
@@ -93,23 +96,35 @@ function* swapParts(parts: MigrationParts, route: KeyRoute): ClusterTask<void> {
   const kinds = (yield* readInfos(cluster, [from, to])).map(serverKindOf);
   const [atSource, atTarget] = [from, to].map((id, i) => batchingOf(cluster, id, kinds[i]));
   const importing = setSlot(slot, 'IMPORTING', from);
+  const third = [...cluster.views.keys()].find(
+    (id) => id !== from && id !== to && cluster.slotsOf(id).count > 0,
+  );
+  const closing = setSlot(slot, 'STABLE');
+  const canPark = third !== undefined && atTarget !== 'none';
+  const parking = canPark ? [setSlot(slot, 'IMPORTING', third)] : [];
   if (cluster.slotsOf(from).has(slot)) {
     if (cluster.views.get(from)?.migrating.has(slot) !== true) return;
     // This also shows that the user may do step 3.
     yield* runBatch(cluster, to, atTarget, [importing]);
     const isDivided = yield* hasKeys(cluster, to, slot);
     if (isDivided) yield* prepare(parts, route, kinds);
-    yield* cluster.command(to, [setSlot(slot, 'STABLE')]);
-    if (!isDivided && !(yield* hasKeys(cluster, to, slot))) {
-      yield* cluster.command(from, [setSlot(slot, 'STABLE')]);
-      return;
+    else {
+      yield* cluster.command(to, [closing]);
+      if (!(yield* hasKeys(cluster, to, slot))) {
+        yield* cluster.command(from, [closing]);
+        return;
+      }
     }
+    yield* cluster.command(to, canPark ? parking : [closing]);
     try {
       yield* runBatch(cluster, from, atSource, [
         ['CLUSTER', 'DELSLOTS', String(slot)],
+        // slotmesh saves the keys as lost writes if the slot gets an owner before it is imported.
+        ...parking,
         // Without an owner, the source sends no client to a target that needs several commands for step 3.
         ...(atTarget === 'none' ? [] : [setSlot(slot, 'NODE', to)]),
-        setSlot(slot, 'STABLE'),
+        closing,
+        ...parking,
       ]);
     } catch (error) {
       if (error instanceof MigrationError && !error.isPassing)
@@ -118,11 +133,15 @@ function* swapParts(parts: MigrationParts, route: KeyRoute): ClusterTask<void> {
     }
   }
   if (!cluster.slotsOf(from).has(slot)) yield* awaitEpoch(cluster, to, from);
+  // Outside a transaction, SETSLOT waits until the replicas have it.
+  if (canPark) yield* cluster.command(from, parking);
   // The end of an import raises the config epoch too, but tells all nodes at once.
   const newEpoch = atTarget === 'none' ? ['CLUSTER', 'BUMPEPOCH'] : importing;
   const taking = cluster.slotsOf(to).has(slot) ? [] : [newEpoch, setSlot(slot, 'NODE', to)];
   yield* runBatch(cluster, to, atTarget, [...taking, setSlot(slot, 'MIGRATING', from)]);
   if (atTarget === 'none') yield* cluster.command(from, [setSlot(slot, 'NODE', to)]);
+  // A release up to 0.6.0 does not tell its replicas the commands of a transaction.
+  else yield* cluster.command(to, [setSlot(slot, 'MIGRATING', from)]);
 }
 
 /** Checks that the source can take the target's keys. */

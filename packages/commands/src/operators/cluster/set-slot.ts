@@ -41,6 +41,9 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
   const isAwaited = replicas > 0 && server.replication?.replicasAt(0) !== 0;
   if (!isAwaited || context.isRepeated || context.isInner || session.isPrimaryLink) {
     order(cluster, context, reply, change);
+    // A transaction or a script cannot wait for replicas, so they get its result.
+    if (isAwaited && context.isInner && !session.isPrimaryLink)
+      server.availability.whenIdle(() => server.moves.openSlots.sendSlot(change.slot));
     return;
   }
   const trial = cluster.execute({ ...change, mode: 'try' });
