@@ -48,10 +48,14 @@ const sizesOf = (servers: readonly ServerProcess[]) =>
   Promise.all(servers.map((one) => one.call('DBSIZE')));
 
 function goesBack(kind: ServerKind): void {
-  it.each([false, true])(
-    'a slot goes back from a full target, and a reader misses no key; replicas: %s',
-    async (hasReplicas) => {
-      const { servers, client } = await start([kind, kind]);
+  it.each([
+    [2, false],
+    [3, false],
+    [3, true],
+  ])(
+    'a slot goes back from a full target, and a reader misses no key; %i primaries, replicas: %s',
+    async (primaries, hasReplicas) => {
+      const { servers, client } = await start(Array(primaries).fill(kind));
       const [source, target] = servers;
       const replicas = await fleet.start(hasReplicas ? [kind, kind] : [], PATIENT);
       await joinAll(fleet.servers);
@@ -78,9 +82,9 @@ function goesBack(kind: ServerKind): void {
         isDone = true;
       });
       await reading;
-      // A target of Valkey with replicas needs two commands to take and migrate the slot: see docs/risks.md.
+      // A target of Valkey with replicas needs two commands to take and migrate the slot: see docs/resharding.md.
       if (!(hasReplicas && kind === VALKEY_9)) expect([...answers]).toEqual([1]);
-      const expected = [KEY_COUNT, 0, KEY_COUNT, 0].slice(0, fleet.servers.length);
+      const expected = [KEY_COUNT, 0, 0, KEY_COUNT, 0].slice(0, fleet.servers.length);
       await expect.poll(() => sizesOf(fleet.servers), { timeout: 30_000 }).toEqual(expected);
       for (const one of servers) expect(await one.text('CLUSTER', 'NODES')).not.toContain('[');
     },
