@@ -1038,9 +1038,6 @@ importers:
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
-      '@slotmesh/topology':
-        specifier: workspace:^
-        version: link:../topology
 
   packages/slot-store:
     dependencies:

@@ -41,10 +41,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['replication', pure('command-table', 'machine', 'resp')],
   ['slot-store', pure('crc16-slots')],
   // Its folder `async` runs the rules on the caller's client.
-  [
-    'slot-migration',
-    { ...pure('crc16-slots', 'resp', 'machine', 'topology'), impureFolder: 'async' },
-  ],
+  ['slot-migration', { ...pure('crc16-slots', 'resp', 'machine'), impureFolder: 'async' }],
   ['cluster-bus', { ...pure('crc16-slots', 'machine'), impureFolder: 'async' }],
   ['nodes-conf', pure('machine', 'topology', 'crc16-slots', 'conf-file', 'kernels')],
   ['gossip', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],

@@ -2,7 +2,6 @@
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
 import { textOf } from '@slotmesh/resp/internal';
-import { withoutGarbledHosts } from '@slotmesh/topology/internal';
 import { PlanError } from './errors.ts';
 
 /** A node in the table of another node, or in its own. */
@@ -57,7 +56,7 @@ export function parseClusterView(text: string, slotSets: Map<string, SlotSet>): 
   const migrating = new Map<number, string>();
   const importing = new Map<number, string>();
   let self: string | null = null;
-  for (const line of withoutGarbledHosts(text).split(/\r?\n/)) {
+  for (const line of text.replace(GARBLED_HOST, '$1').split(/\r?\n/)) {
     if (line.trim() === '') continue;
     const fields = line.trim().split(' ');
     const open = fields.slice(FIXED_FIELDS).filter((field) => field.startsWith('['));
@@ -95,6 +94,15 @@ export function ownEntryOf({ self, nodes }: ClusterView): KnownNode {
 export function isReached({ flags, isDisconnected }: KnownNode): boolean {
   return !isDisconnected && !flags.some((flag) => ['fail', 'fail?', 'noaddr'].includes(flag));
 }
+
+/**
+ * Valkey 9.1 takes the internal secret that Redis 8 sends on the bus for that node's IP address, and prints it with whatever
+ * follows it in memory, line ends too. Such a host is read as empty, which means unknown.
+ *
+ * `cluster-nodes.ts` of nodes-conf has the same pattern. To share it, slot-migration would need one more package.
+ */
+const GARBLED_HOST =
+  /^([0-9a-f]{40} )[0-9a-f]{40}(?![\w-]*(?:\.[\w-]+)+:\d+@).*?(?=:\d+@\d+[ ,])/gms;
 
 /** Id, address, flags, primary, time of the PING, time of the PONG, config epoch, state of the link. */
 const FIXED_FIELDS = 8;

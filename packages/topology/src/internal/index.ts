@@ -1,4 +1,4 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
-export { BUS_PORT_OFFSET, withoutGarbledHosts } from '../addresses.ts';
+export { BUS_PORT_OFFSET } from '../addresses.ts';
 export { CROWDING, crowdingOf, type Place, sharesMachine, sharesZone } from '../placement.ts';
