@@ -106,8 +106,13 @@ function checkPrimary(
 
 /** `owned` collects the slots of all nodes, as the words of a SlotSet. */
 function checkSlots(node: NodesConfNode, owned: Int32Array, fail: Fail): void {
-  if (node.slots.count === 0) return;
-  if (node.role === 'replica') fail('REPLICA_WITH_SLOTS', 'a replica owns slots');
+  if (node.slots?.count === 0) return;
+  if (node.slots?.count === undefined) {
+    // An empty text or array has only one meaning.
+    if (String(node.slots) === '') return;
+    fail('BAD_SLOT', "slots must be a SlotSet, such as SlotSet.parse('0-5460')");
+  }
+  if (/^(replica|slave)$/.test(node.role)) fail('REPLICA_WITH_SLOTS', 'a replica owns slots');
   // By words: this runs at every save, and a step for each of 16384 slots would be most of its cost.
   const { words, low, high } = node.slots;
   let common = 0;
@@ -160,6 +165,13 @@ function checkCircles(
   });
 }
 
+const PORTS = ['port', 'busPort', 'tcpPort', 'tlsPort', 'clientTcpPort', 'clientTlsPort'] as const;
+
+/** The text `5` must not look like a number. */
+function shown(value: unknown): string {
+  return typeof value === 'string' ? `the string ${quote(value)}` : String(value);
+}
+
 /** What the types leave open: values that would not come back from a line as they went in. */
 function checkValues(node: NodesConfNode): void {
   if (!isNodeId(node.id)) throw new NodesConfError('BAD_ID', 0, `${quote(node.id)} is no node id`);
@@ -169,12 +181,18 @@ function checkValues(node: NodesConfNode): void {
   if (!isHost(node.host)) {
     throw new NodesConfError('BAD_ADDRESS', 0, `${quote(node.host)} is no host of a node`);
   }
-  const { port, busPort, tcpPort, tlsPort, clientTcpPort, clientTlsPort } = node;
-  const ports = [port, busPort, tcpPort ?? 0, tlsPort ?? 0, clientTcpPort, clientTlsPort];
-  const bad = ports.find((each) => !isPort(each));
-  if (bad !== undefined) throw new NodesConfError('BAD_ADDRESS', 0, `${bad} is no port`);
+  // Any other role would be written as `slave`.
+  if (!/^(primary|replica|unknown|slave)$/.test(node.role)) {
+    throw new NodesConfError('BAD_FLAGS', 0, "role must be 'primary', 'replica' or 'unknown'");
+  }
+  for (const name of PORTS) {
+    const port = node[name];
+    if (port === null ? name === 'tcpPort' || name === 'tlsPort' : isPort(port)) continue;
+    const reason = `${name} must be a number from 0 to 65535, not ${shown(port)}`;
+    throw new NodesConfError('BAD_ADDRESS', 0, reason);
+  }
   const open = [...node.migrating, ...node.importing].find(({ slot }) => !isSlot(slot));
-  if (open !== undefined) throw new NodesConfError('BAD_SLOT', 0, `${open.slot} is no slot`);
+  if (open !== undefined) throw new NodesConfError('BAD_SLOT', 0, `${shown(open.slot)} is no slot`);
   checkNumber(node.pingSentMs, 'pingSentMs');
   checkNumber(node.pongReceivedMs, 'pongReceivedMs');
   checkNumber(node.configEpoch, 'configEpoch');
@@ -185,7 +203,7 @@ function checkNumber(value: number, name: string): void {
   throw new NodesConfError(
     'BAD_NUMBER',
     0,
-    `${name} is ${value} and not a whole number up to 2^53 - 1`,
+    `${name} is ${shown(value)} and not a whole number up to 2^53 - 1`,
   );
 }
 

@@ -26,12 +26,13 @@ export interface EditedNodesConf {
  * lines, comments, changed fields, and added or deleted nodes. A node that is referred to and has no line gets one without an address.
  * @throws NodesConfError if the file is empty, cut off, damaged or contradicts itself
  */
-export function parseEditedNodesConf(bytes: Uint8Array): EditedNodesConf {
+export function parseEditedNodesConf(input: string | Uint8Array): EditedNodesConf {
   try {
-    return { conf: parseNodesConf(bytes), isEdited: false };
+    return { conf: parseNodesConf(input), isEdited: false };
   } catch (error) {
     if (!(error instanceof NodesConfError) || error.code === 'TOO_LARGE') throw error;
   }
+  const bytes = typeof input === 'string' ? new TextEncoder().encode(input) : input;
   refuseFlippedBit(bytes);
   return { conf: readEdited(decodeText(bytes)), isEdited: true };
 }

@@ -20,7 +20,8 @@ export interface FormatOptions {
  */
 export function formatNodesConf(conf: NodesConf, options: FormatOptions = {}): string {
   checkConf(conf);
-  const dialect = options.dialect ?? 'redis7.0';
+  // Plain JavaScript may pass the dialect itself.
+  const dialect = typeof options === 'string' ? options : (options.dialect ?? 'redis7.0');
   option.oneOf(DIALECTS)(dialect, 'dialect');
   const audience = {
     dialect,
