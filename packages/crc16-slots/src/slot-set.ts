@@ -52,6 +52,9 @@ export class SlotSet implements Iterable<number> {
   knownHigh = -1;
 
   private constructor(words: Int32Array) {
+    if (words?.byteLength !== BYTES) {
+      throw new TypeError('SlotSet has no public constructor: use SlotSet.from or SlotSet.parse');
+    }
     this.words = words;
     this.bitmap = new Uint8Array(words.buffer, words.byteOffset, BYTES);
   }
@@ -75,7 +78,12 @@ export class SlotSet implements Iterable<number> {
   /** The union of the given ranges. @throws SlotRangeError `SLOT_OUT_OF_RANGE`, `SLOT_RANGE_REVERSED` */
   static fromRanges(ranges: Iterable<SlotRange>): SlotSet {
     const set = new SlotSet(new Int32Array(WORDS));
-    for (const { start, end } of ranges) addRange(set.bitmap, start, end);
+    for (const range of ranges) {
+      if (range?.start === undefined || range.end === undefined) {
+        throw new SlotRangeError('SLOT_OUT_OF_RANGE', 'a range must be { start, end }');
+      }
+      addRange(set.bitmap, range.start, range.end);
+    }
     return canonical(set);
   }
 
@@ -345,9 +353,15 @@ function checkSet(set: SlotSet): void {
 }
 
 function checkSlot(slot: number): void {
-  if (!Number.isInteger(slot) || slot < 0 || slot >= SLOT_COUNT) {
-    throw new SlotRangeError('SLOT_OUT_OF_RANGE', `slot ${slot} is not between 0 and 16383`);
-  }
+  if (!Number.isInteger(slot) || slot < 0 || slot >= SLOT_COUNT) throw notASlot(slot);
+}
+
+function notASlot(slot: unknown): SlotRangeError {
+  const message =
+    typeof slot === 'number'
+      ? `slot ${slot} is not between 0 and 16383`
+      : `${wrongType('a slot', 'a number', slot).message}: SlotSet.parse takes text, SlotSet.from an array of numbers`;
+  return new SlotRangeError('SLOT_OUT_OF_RANGE', message);
 }
 
 function checkBitmap(bytes: Uint8Array, offset: number): void {
