@@ -85,7 +85,9 @@ export class CommandDecoder implements Arguments {
   private failure: ProtocolError | undefined;
 
   constructor(limits: CommandLimits = DEFAULT_COMMAND_LIMITS) {
-    this.limits = limits;
+    // ReplyDecoder takes `{ limits }`. Ignoring that form here would apply no limit.
+    const nested = (limits as { limits?: CommandLimits } | null)?.limits;
+    this.limits = nested ? { ...nested, ...limits } : limits;
     this.buffer = this.input.bytes;
   }
 

@@ -13,10 +13,13 @@ export interface Login {
 }
 
 /** The commands to send before any other. Each has one reply, and an error reply means that the login has failed. */
-export function loginCommands({ user, password, database, protocol }: Login): string[][] {
+export function loginCommands(login: Login): string[][] {
+  // ioredis has these names. Ignoring them would choose the default user and database 0.
+  const { username, db } = login as { username?: string; db?: unknown };
+  const { user = username, password, database = typeof db !== 'object' && Number(db) } = login;
   const hasLogin = password !== undefined && (password !== '' || Boolean(user));
   const commands: string[][] = [];
-  if (protocol === 3) {
+  if (Number(login.protocol) === 3) {
     commands.push(['HELLO', '3', ...(hasLogin ? ['AUTH', user || 'default', password] : [])]);
   } else if (hasLogin) {
     commands.push(['AUTH', ...(user ? [user] : []), password]);

@@ -91,8 +91,10 @@ export class ReplyWriter {
   private lastStart = 0;
 
   constructor(protocol: 2 | 3 = 2) {
-    if (protocol !== 2 && protocol !== 3)
-      throw new RangeError(`the protocol must be 2 or 3, not ${protocol}`);
+    if (protocol !== 2 && protocol !== 3) {
+      const given = typeof protocol === 'string' ? `the string '${protocol}'` : protocol;
+      throw new RangeError(`the protocol must be 2 or 3, not ${given}`);
+    }
     this.protocol = protocol;
   }
 
@@ -554,9 +556,11 @@ function integerText(value: number | bigint): string {
   if (typeof value !== 'number' && typeof value !== 'bigint') {
     throw wrongType('an integer', 'a number or a bigint', value);
   }
-  const whole = typeof value === 'bigint' || Number.isInteger(value);
-  const exact = whole ? BigInt(value) : 0n;
-  if (!whole || exact > INT64_MAX || exact < -INT64_MAX - 1n) {
+  if (typeof value === 'number' && !Number.isInteger(value)) {
+    throw new RangeError(`the integer must be a whole number, not ${value}: use double()`);
+  }
+  const exact = BigInt(value);
+  if (exact > INT64_MAX || exact < -INT64_MAX - 1n) {
     throw new RangeError(`the integer must fit into 64 bits, which ${value} does not`);
   }
   return exact.toString();

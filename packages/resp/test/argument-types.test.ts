@@ -30,3 +30,21 @@ test.each<[string, () => unknown]>([
   expect(call).toThrow(new TypeError(message));
   expect(reply.length).toBe(0);
 });
+
+test('says what is wrong with a number', () => {
+  expect(() => resp.encodeReply(1, '3' as never)).toThrow("must be 2 or 3, not the string '3'");
+  expect(() => reply.integer(1.5)).toThrow('must be a whole number, not 1.5');
+});
+
+test('logs in with the names of ioredis, unless ours are given too', () => {
+  const login = { username: 'u', password: 'p', db: 2 };
+  expect(resp.loginCommands(login).join(' ')).toBe('AUTH,u,p SELECT,2');
+  expect(resp.loginCommands({ ...login, user: 'v', database: 0 }).join(' ')).toBe('AUTH,v,p');
+  expect(resp.loginCommands({ protocol: '3', db: {} } as never)).toEqual([['HELLO', '3']]);
+});
+
+test('CommandDecoder applies limits in the form of ReplyDecoder', () => {
+  const decoder = new CommandDecoder({ limits: { bulkBytesMax: 5 } });
+  decoder.push(encodeCommand(['0123456789']));
+  expect(() => decoder.next()).toThrow(resp.ProtocolError);
+});
