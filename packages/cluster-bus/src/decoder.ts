@@ -58,7 +58,9 @@ export class BusDecoder {
   private judged = false;
 
   constructor(limits: BusLimits = DEFAULT_BUS_LIMITS) {
-    this.limits = busLimitsOf(limits);
+    // `readBusMessages` takes `{ limits }`. Ignoring that form here would apply no limit.
+    const nested = (limits as { limits?: BusLimits } | null)?.limits;
+    this.limits = busLimitsOf(nested ? { ...nested, ...limits } : limits);
   }
 
   /** Bytes allocated for the frame that has not arrived completely. */

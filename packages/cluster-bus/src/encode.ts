@@ -107,7 +107,7 @@ export function encodeFrame(message: BusMessage, begin: Begin): Uint8Array {
 const beginStandard: Begin = (type, header, bodyBytes, extensionCount) => {
   if (header === null) return newFrame(type | LIGHT_BIT, LIGHT_HEADER_BYTES + bodyBytes);
   const frame = newFrame(type, HEADER_BYTES + bodyBytes);
-  writeHeader(frame.bytes, frame.view, header);
+  writeHeader(frame.bytes, frame.view, header ?? refuse('header', 'an object'));
   frame.view.setUint16(Header.extensions, extensionCount);
   return frame;
 };
@@ -132,21 +132,28 @@ function writeHeader(bytes: Uint8Array, view: DataView, header: BusHeader): void
   writeU64(view, Header.configEpoch, header.configEpoch, 'configEpoch');
   writeU64(view, Header.offset, header.offset, 'offset');
   idField.write(view, Header.sender, header.sender);
-  bytes.set(header.slots.bitmap, Header.slots);
+  bytes.set(header.slots?.bitmap ?? refuse('header.slots', 'a SlotSet'), Header.slots);
   if (header.replicaOf !== null) idField.write(view, Header.replicaOf, header.replicaOf);
   if (header.host !== '') hostField.write(view, Header.host, header.host);
   writeU16(view, Header.altPort, header.altPort, 'altPort');
   writeU16(view, Header.busPort, header.busPort, 'busPort');
   writeU16(view, Header.flags, header.flags, 'flags');
-  bytes[Header.state] = header.clusterState === 'ok' ? 0 : 1;
+  bytes[Header.state] = stateByte(header.clusterState);
   const messageFlags = checkNumber(header.messageFlags, U16_MAX, 'messageFlags');
   bytes[Header.messageFlags] = messageFlags & 0xff;
   bytes[Header.messageFlags + 1] = messageFlags >> 8;
 }
 
+/** @throws BusEncodeError for a word that would be sent as `fail` by mistake */
+export function stateByte(state: BusHeader['clusterState']): number {
+  if (state === 'ok') return 0;
+  if (state === 'fail' || /^fail/i.test(state)) return 1;
+  return refuse('header.clusterState', "'ok' or 'fail'");
+}
+
 function encodePing({ kind, header, gossip, extensions }: PingMessage, begin: Begin): Uint8Array {
-  checkCount(gossip.length, 'gossip entries');
-  checkCount(extensions.length, 'extensions');
+  checkCount(gossip?.length ?? refuse('gossip', 'an array'), 'gossip entries');
+  checkCount(extensions?.length ?? refuse('extensions', 'an array'), 'extensions');
   if (extensions.length > 0 && (header.messageFlags & MessageFlag.extensionData) === 0) {
     throw new BusEncodeError(
       'BUS_BAD_EXTENSION',
@@ -207,7 +214,7 @@ function encodeUpdate(
   const body = bytes.length - UPDATE_BYTES;
   writeU64(view, body, configEpoch, 'configEpoch');
   idField.write(view, body + 8, node);
-  bytes.set(slots.bitmap, body + 8 + ID_BYTES);
+  bytes.set(slots?.bitmap ?? refuse('slots', 'a SlotSet'), body + 8 + ID_BYTES);
   return bytes;
 }
 
@@ -246,6 +253,10 @@ function checkCount(count: number, what: string): void {
   if (count > U16_MAX) {
     throw new BusEncodeError('BUS_TOO_LONG', `${count} ${what}; a message holds ${U16_MAX}`);
   }
+}
+
+function refuse(field: string, expected: string): never {
+  throw new BusEncodeError('BUS_BAD_MESSAGE', `${field} must be ${expected}`);
 }
 
 function unknownKind(message: never): never {

@@ -29,22 +29,30 @@ export function writeU64(view: DataView, offset: number, value: number, what: st
 
 /** @throws BusEncodeError `BUS_BAD_NUMBER` */
 export function writeU32(view: DataView, offset: number, value: number, what: string): void {
-  if (value >>> 0 !== value) checkNumber(value, U32_MAX, what);
+  if (typeof value !== 'number' || value >>> 0 !== value) checkNumber(value, U32_MAX, what);
   view.setUint32(offset, value);
 }
 
 /** @throws BusEncodeError `BUS_BAD_NUMBER` */
 export function writeU16(view: DataView, offset: number, value: number, what: string): void {
-  if ((value & U16_MAX) !== value) checkNumber(value, U16_MAX, what);
+  if (typeof value !== 'number' || (value & U16_MAX) !== value) checkNumber(value, U16_MAX, what);
   view.setUint16(offset, value);
 }
 
 /** `value`, if it is a whole number from 0 to `max`. @throws BusEncodeError `BUS_BAD_NUMBER` */
 export function checkNumber(value: number, max: number, what: string): number {
-  if (value >= 0 && value <= max && Math.floor(value) === value) return value;
-  throw new BusEncodeError(
+  if (typeof value === 'number' && value >= 0 && value <= max && Math.floor(value) === value) {
+    return value;
+  }
+  throw wrongNumber(value, max, what);
+}
+
+function wrongNumber(value: unknown, max: number, what: string): BusEncodeError {
+  const type = typeof value;
+  const given = type === 'string' || type === 'bigint' ? `the ${type} ${value}` : value;
+  return new BusEncodeError(
     'BUS_BAD_NUMBER',
-    `${what} must be a whole number from 0 to ${max}, not ${value}`,
+    `${what} must be a whole number from 0 to ${max}, not ${given}`,
   );
 }
 

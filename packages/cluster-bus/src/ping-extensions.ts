@@ -182,14 +182,14 @@ export interface PreparedExtension {
 export function prepareExtension(extension: PingExtension): PreparedExtension {
   switch (extension.kind) {
     case 'hostname':
-      return prepareText(extension, extension.hostname);
+      return prepareText(extension, extension.hostname, 'hostname');
     case 'nodename':
-      return prepareText(extension, extension.nodename);
+      return prepareText(extension, extension.nodename, 'nodename');
     case 'clientIpv4':
     case 'clientIpv6':
-      return prepareText(extension, extension.address);
+      return prepareText(extension, extension.address, 'address');
     case 'availabilityZone':
-      return prepareText(extension, extension.zone);
+      return prepareText(extension, extension.zone, 'zone');
     case 'forgottenNode':
       return { extension, length: FORGOTTEN_NODE_BYTES, data: null };
     case 'shardId':
@@ -206,7 +206,11 @@ export function prepareExtension(extension: PingExtension): PreparedExtension {
   }
 }
 
-function prepareText(extension: PingExtension, text: string): PreparedExtension {
+function prepareText(extension: PingExtension, text: string, field: string): PreparedExtension {
+  if (text === undefined || text === null) {
+    const reason = `an extension of kind ${extension.kind} needs a string as \`${field}\``;
+    throw new BusEncodeError('BUS_BAD_EXTENSION', reason);
+  }
   const isFree = extension.kind === 'nodename' || extension.kind === 'availabilityZone';
   const data = isFree ? encodeFreeText(text) : encodeText(text);
   const length = textExtensionBytes(data.length);
