@@ -20,7 +20,7 @@ import {
   type NodeIndex,
   type Topology,
 } from '@slotmesh/topology';
-import { isReachedByPrimary } from './addresses/address.ts';
+import { isReachedByPrimary, withBusPort } from './addresses/address.ts';
 import { plainHost } from './addresses/ip.ts';
 import { Announcer } from './addresses/own-address.ts';
 import { checkTables, describeView } from './checks.ts';
@@ -393,7 +393,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   /** CLUSTER MEET. `address.host` must be an IP address in its canonical form. */
   meet(nowMs: Millis, address: NodeAddress): MeetOutcome {
     this.#context.nowMs = nowMs;
-    return startHandshake(this.#context, address, true);
+    return startHandshake(this.#context, withBusPort(address), true);
   }
 
   /** CLUSTER FORGET: removes a node, and bans it for the configured time. */

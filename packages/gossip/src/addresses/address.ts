@@ -2,6 +2,7 @@
 // is lost. candidates.ts decides when a member has moved.
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
 import {
   type LinkId,
   NO_LINK,
@@ -10,12 +11,21 @@ import {
   type NodeIndex,
   StatusBit,
 } from '@slotmesh/topology';
+import { BUS_PORT_OFFSET } from '@slotmesh/topology/internal';
 import { noteSighting } from '../messages/sightings.ts';
 import type { GossipContext } from '../state/context.ts';
 import { RELOCATION_DIVISOR } from '../state/limits.ts';
 
 const NOWHERE: NodeAddress = { host: '', port: 0, altPort: 0, busPort: 0 };
 const FORMER_ADDRESSES_MAX = 16;
+
+/** The address of a caller. Without a bus port it gets the usual one, as in CLUSTER MEET. */
+export function withBusPort(address: NodeAddress): NodeAddress {
+  if (address?.busPort !== undefined) return address;
+  const port = Number(address?.port);
+  if (!port) throw wrongType('an address', '{ host, port, altPort, busPort }', address);
+  return { ...NOWHERE, ...address, port, busPort: port + BUS_PORT_OFFSET };
+}
 
 /** The address at which the sender of a message listens. `host` is '' if it is unknown. */
 export function announcedAddress(

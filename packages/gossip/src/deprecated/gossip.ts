@@ -41,7 +41,9 @@ export class PublicGossip extends Gossip {
     kind: BareMessage['kind'],
     messageFlags: number,
     effects: EffectSink<GossipEffect>,
+    currentEpoch?: number,
   ): void {
-    super.tell(nowMs, to === 'everybody' ? 'allMembers' : to, kind, messageFlags, effects);
+    const receiver = to === 'everybody' ? 'allMembers' : to;
+    super.tell(nowMs, receiver, kind, messageFlags, effects, currentEpoch);
   }
 }

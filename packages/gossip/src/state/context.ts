@@ -3,6 +3,7 @@
 
 import type { BusHeader, BusMessage, PingExtension } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
 import { type EffectSink, type Millis, type Random, unreachable } from '@slotmesh/machine';
 import {
   type LinkId,
@@ -236,6 +237,9 @@ export class GossipContext {
 
   constructor(parts: GossipParts) {
     const { topology, options, random, facts, nowMs } = parts;
+    if (typeof nowMs !== 'number') throw wrongType('nowMs', 'a number', nowMs);
+    checkRandom('random', random);
+    checkRandom('secrets', parts.secrets ?? random);
     this.entryCache = new EntryCache(parts.shareEntry);
     this.topology = topology;
     this.options = options;
@@ -426,4 +430,8 @@ export function randomId(random: Random): string {
     }
   }
   return id;
+}
+
+function checkRandom(name: string, random: Random): void {
+  if (!random?.uint32) throw wrongType(name, 'an object with uint32() and below(limit)', random);
 }
