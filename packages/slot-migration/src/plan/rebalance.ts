@@ -59,6 +59,7 @@ const WORTH_MIN = 0.001;
  *
  * The plan depends on the arguments alone. Nodes that are equally full are used in the given order.
  * @throws PlanError `DUPLICATE_NODE`, `SLOT_HAS_TWO_OWNERS`, `INVALID_NUMBER`, `NO_RECEIVER`, `BYTES_UNKNOWN`
+ * @throws TypeError for a limit or `loads` in the wrong argument
  */
 export function planRebalance(
   input: RebalanceInput,
@@ -66,6 +67,7 @@ export function planRebalance(
 ): RebalancePlan {
   const { distribution, metrics } = distributionOf(input, options);
   const threshold = checkAmount('thresholdPercent', options.thresholdPercent ?? 2);
+  refuseIgnoredLimits(input, options);
   const limits = limitsOf(input, options);
   const targets = targetsOf(distribution);
   const before = measure(distribution, targets);
@@ -109,7 +111,7 @@ export function measureBalance(input: RebalanceInput, options: RebalanceOptions 
 }
 
 function distributionOf(
-  { primaries, loads = {} }: RebalanceInput,
+  { primaries, loads: given }: RebalanceInput,
   options: RebalanceOptions,
 ): { distribution: Distribution; metrics: SlotLoads['metrics'] } {
   const { strategy = 'adaptive', importance = {}, minimum = {} } = options;
@@ -117,14 +119,18 @@ function distributionOf(
   option.object(importance, 'importance');
   option.object(minimum, 'minimum');
   option.flag(options.useEmptyPrimaries, 'useEmptyPrimaries');
-  const taking = primaries.filter(
-    ({ slots }) => slots.count > 0 || (options.useEmptyPrimaries ?? true),
-  );
+  if (strategy === 'adaptive' && Object(options).loads && given === undefined) {
+    throw new TypeError('loads belongs in the first argument, beside primaries');
+  }
+  const loads = given ?? {};
+  const taking = primaries
+    .map(({ id, slots, weight = 1 }) => ({ id, slots: slotSetOf(slots), weight }))
+    .filter(({ slots }) => slots.count > 0 || (options.useEmptyPrimaries ?? true));
   const ids = taking.map(({ id }) => id);
   if (new Set(ids).size < ids.length) {
     throw new PlanError('DUPLICATE_NODE', 'two primaries have the same id');
   }
-  const weights = taking.map(({ id, weight = 1 }) => {
+  const weights = taking.map(({ id, weight }) => {
     const checked = checkAmount(`the weight of ${id}`, weight);
     return strategy === 'even' ? Math.sign(checked) : checked;
   });
@@ -143,6 +149,24 @@ function distributionOf(
   });
   const { metrics, load } = slotLoads({ strategy, loads, importance, minimum }, owners);
   return { distribution: { ids, weights, owners, load, whole: metrics.length === 0 }, metrics };
+}
+
+/** Plain JavaScript may pass the forms that `migrateSlots` takes. */
+function slotSetOf(slots: SlotSet): SlotSet {
+  if (typeof slots === 'string') return SlotSet.parse(slots);
+  return slots.count === undefined ? SlotSet.from(Array.from(slots, Number)) : slots;
+}
+
+/** An ignored limit would move more than the caller has allowed. */
+function refuseIgnoredLimits(input: object, options: RebalanceOptions): void {
+  const both: Record<string, unknown> = { ...options, ...input };
+  for (const [name, mistake] of [
+    ['slotsMax', 'maxSlots'],
+    ['bytesMax', 'maxBytes'],
+  ] as const) {
+    if (options[name] !== undefined || !Number.isFinite(both[name] ?? both[mistake])) continue;
+    throw new TypeError(`the limit must be named ${name}, and be in the second argument`);
+  }
 }
 
 function limitsOf({ loads }: RebalanceInput, options: RebalanceOptions): ScheduleLimits {

@@ -1,0 +1,30 @@
+// Calls that only plain JavaScript can make.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { expect, test } from 'vitest';
+import { planRebalance } from '../../src/index.ts';
+
+const primaries = [
+  { id: 'a', slots: SlotSet.ALL },
+  { id: 'b', slots: SlotSet.EMPTY },
+];
+const moved = (input: object, options: object = {}) =>
+  planRebalance({ primaries, ...input }, options).movedSlots;
+
+test.each([
+  ['named slotsMax', {}, { maxSlots: 30 }],
+  ['named bytesMax', {}, { maxBytes: 30 }],
+  ['in the second argument', { slotsMax: 30 }, {}],
+  ['loads belongs in the first argument', {}, { loads: { keys: () => 1 } }],
+])('refuses a limit or loads that it would ignore: %s', (message, input, options) => {
+  expect(() => moved(input, options)).toThrow(message);
+});
+
+test('takes one object as both arguments, and other names', () => {
+  const both = { slotsMax: 30, loads: {}, other: 1 };
+  expect(moved(both, both)).toBe(30);
+});
+
+test.each([['0-3'], [[0, 1, 2, 3]]])('takes %j as the slots of a primary', (slots) => {
+  expect(moved({ primaries: [{ id: 'a', slots }, primaries[1]] })).toBe(2);
+});
