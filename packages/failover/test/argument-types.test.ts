@@ -16,7 +16,7 @@ test.each<[string, () => unknown]>([
   ['random must be an object with uint32()', () => failoverWith({ random: Math.random })],
   [
     'mode must be one of graceful, force, takeover',
-    () => failoverWith({}).failover(1, 'FORCE' as never, []),
+    () => failoverWith({}).failover(1, 'FORCE' as never, { push: () => 0 }),
   ],
 ])('%s', (message, call) => {
   expect(call).toThrow(message);
