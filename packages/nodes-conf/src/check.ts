@@ -187,6 +187,7 @@ function checkValues(node: NodesConfNode): void {
   }
   for (const name of PORTS) {
     const port = node[name];
+    if (port === undefined && name !== 'port' && name !== 'busPort') continue;
     if (port === null ? name === 'tcpPort' || name === 'tlsPort' : isPort(port)) continue;
     const reason = `${name} must be a number from 0 to 65535, not ${shown(port)}`;
     throw new NodesConfError('BAD_ADDRESS', 0, reason);

@@ -44,6 +44,7 @@ test.each([
 
 test('takes the forms that have one meaning', () => {
   for (const slots of ['', []]) expect(format({ slots })).toBe(format({}));
+  expect(format({ clientTcpPort: undefined })).toContain('10.0.0.1:7000');
   expect(format({ role: 'slave' })).toBe(format({ role: 'replica' }));
   const named = { ...FILE, nodes: [{ ...FILE.nodes[0], availabilityZone: 'a' }] };
   expect(formatNodesConf(named, 'valkey9.1')).toMatch(/availability-zone=a\S* myself/);
