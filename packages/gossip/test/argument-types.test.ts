@@ -20,6 +20,22 @@ test.each([
   expect(() => gossipWith(change)).toThrow(message);
 });
 
+test('tell sends the epoch that it is given', () => {
+  const gossip = gossipWith({});
+  const effects: GossipEffect[] = [];
+  const peer = { id: 'b'.repeat(40), address: { ...address, busPort: 17001 }, createdMs: 1 };
+  const node = gossip.topology.addNode(peer);
+  gossip.step(101, { kind: 'tick' }, effects);
+  const link = gossip.topology.outboundLink(node);
+  gossip.step(
+    102,
+    { kind: 'linkUp', link, localHost: '127.0.0.1', remoteHost: '127.0.0.1' },
+    effects,
+  );
+  gossip.tell(103, node, 'failoverAuthAck', 0, effects, 7);
+  expect(effects.at(-1)).toMatchObject({ message: { header: { currentEpoch: 7 } } });
+});
+
 test('meet takes the usual bus port if none is given, and refuses a text', () => {
   const gossip = gossipWith({});
   const effects: GossipEffect[] = [];
