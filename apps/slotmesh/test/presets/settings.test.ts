@@ -1,6 +1,6 @@
 // Presets and passwords on the command line.
 
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { ask, RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
@@ -100,8 +100,10 @@ it('a store marks its folder again if that was deleted and made anew', async () 
   const server = start(`${line} --preset store`);
   await server.printed('Ready to accept connections');
   await ask(port, 'SET', 'a', 'kept');
-  rmSync(folder, { recursive: true });
-  mkdirSync(folder);
+  // The server may create a file at any time, which would fail a deletion in place.
+  renameSync(folder, `${folder}-old`);
+  rmSync(`${folder}-old`, { recursive: true });
+  mkdirSync(folder, { recursive: true });
   await server.end();
   expect((await start(line).ended).stdout).toContain('belongs to a store');
 });
