@@ -50,6 +50,15 @@ describe('a target without room', () => {
     for (const command of commands) expect(() => site.operate(command)).toThrow(NO_ROOM);
   });
 
+  it('is refused if a few large keys hide among many small ones', () => {
+    const site = Site.formed(3);
+    for (let slot = 0; slot < 400; slot++) site.ask('SET', keyForSlot(slot), 'small');
+    for (const slot of [201, 202, 203]) site.ask('SET', keyForSlot(slot), 'x'.repeat(1_000_000));
+    limit(site, 1, 2_500_000, 'allkeys-lru');
+    expect(() => site.operate(move(site, '0-399'))).toThrow('left of its maxmemory');
+    expect(site.operate(move(site, '0-201'))?.progress).not.toHaveProperty('keysEvicted');
+  });
+
   it('still gets empty slots, and small keys from a source with large ones', () => {
     const site = fill(Site.formed(3), 0);
     for (const key of keysOf(1)) site.ask('SET', key, 'small');
@@ -140,6 +149,29 @@ describe('a slot that is open towards a full target', () => {
       expect([sizes(site), isOpen(site)]).toEqual([[KEY_COUNT, 0, 0], false]);
     },
   );
+
+  it('counts the keys that go back', () => {
+    const site = stuck();
+    const keysLeft: number[] = [];
+    const count = site.call(1, 'DBSIZE');
+    const onProgress = (progress) => keysLeft.push(progress.keysDone + progress.keysLeft);
+    site.operate(move(site, '0', 1, 0), { onProgress, keysPerMigrate: 1 });
+    expect(new Set(keysLeft)).toEqual(new Set([count]));
+  });
+
+  it.each<[string, (site: Site) => AdminCommand, number[]]>([
+    ['the same move', (site) => move(site, '0'), [0, KEY_COUNT]],
+    ['a move back', (site) => move(site, '0', 1, 0), [KEY_COUNT, 0]],
+    ['a move of all slots of the target', (site) => move(site, '5461-10922', 1, 2), [KEY_COUNT, 0]],
+    ['remove-node', (site) => ({ name: 'remove-node', node: site.name(1) }), [KEY_COUNT, 0]],
+  ])('keeps its keys if an operator closes it before %s', (_, commandOf, expected) => {
+    const site = stuck();
+    for (const node of [0, 1]) site.call(node, 'CLUSTER', 'SETSLOT', '0', 'STABLE');
+    site.call(1, 'CONFIG', 'SET', 'maxmemory', '0');
+    site.operate(commandOf(site));
+    const counts = [0, 1].map((node) => site.call(node, 'CLUSTER', 'COUNTKEYSINSLOT', '0'));
+    expect([counts, isOpen(site)]).toEqual([expected, false]);
+  });
 
   it("reaches the source's replica too", () => {
     const site = stuck(Site.formed(3, 1));

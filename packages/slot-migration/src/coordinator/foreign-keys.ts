@@ -2,7 +2,9 @@
 //
 // The keys in its own slots are compared with DBSIZE instead. One transaction has both, because clients write meanwhile.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
 import { type ClusterAccess, select } from './cluster-access.ts';
+import { readInfos } from './node-infos.ts';
 import { isFailure } from './replies.ts';
 import type { ClusterTask } from './task.ts';
 
@@ -20,4 +22,19 @@ export function* mayHaveForeignKeys(cluster: ClusterAccess, node: string): Clust
     if (inSlots.reduce((sum, keys) => sum + keys, 0) !== size) return true;
   }
   return false;
+}
+
+/** Those of the slots in which a primary has keys without owning them. An operator leaves such keys by closing an open slot. */
+export function* leftoversOf(
+  cluster: ClusterAccess,
+  node: string,
+  slots: SlotSet,
+): ClusterTask<SlotSet> {
+  const counts = yield* cluster.countKeys(node, slots.difference(cluster.slotsOf(node)));
+  const filled = SlotSet.from([...counts.keys()].filter((slot) => counts.get(slot) !== 0));
+  if (filled.count === 0) return filled;
+  // slotmesh also counts the hidden copies that it is deleting after a move. DBSIZE leaves them out.
+  const [info] = yield* readInfos(cluster, [node]);
+  const isHidden = info.has('slotmesh_version') && !(yield* mayHaveForeignKeys(cluster, node));
+  return isHidden ? SlotSet.EMPTY : filled;
 }

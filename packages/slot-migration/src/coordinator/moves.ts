@@ -7,6 +7,7 @@ import { moveAtomically, transportObstacle } from './atomic-mover.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { requireExtensions } from './extensions.ts';
+import { leftoversOf, mayHaveForeignKeys } from './foreign-keys.ts';
 import { copyLibraries } from './libraries.ts';
 import { LossWatch } from './loss-watch.ts';
 import { readInfos } from './node-infos.ts';
@@ -16,7 +17,7 @@ import { databasesOf, fieldsOf, type Info, isFailure, textOf } from './replies.t
 import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
 import { requireRoom } from './room.ts';
 import { readsKeysOf, serverKindOf } from './server-kind.ts';
-import type { SlotMove } from './slot-move.ts';
+import { type SlotMove, splitSlots } from './slot-move.ts';
 import { moveSlots } from './slot-mover.ts';
 import type { ClusterTask } from './task.ts';
 
@@ -55,6 +56,7 @@ function* moveWatched(
     yield* cluster.look();
   }
   const interrupted = open.union(awaited);
+  yield* retry(parts, () => returnLeftovers(parts, steps));
   for (const warning of yield* retry(parts, () => requireRoom(parts, steps))) parts.note(warning);
   const moves = yield* retry(parts, () => countMoves(parts, steps, interrupted));
   for (const { to, slots } of steps) {
@@ -134,12 +136,12 @@ function* moveOne(
     : null;
   if (obstacle !== null) fallBack(parts, obstacle);
   else if (isAtomic) {
-    const isValkey = serverKindOf(target).product === 'Valkey';
     for (const group of splitSlots(keys, keys.size, ATOMIC_GROUP_KEYS)) {
       if (parts.isStopped()) return;
-      const slots = isValkey
-        ? yield* retry(parts, () => withoutLeftovers(parts, to, group))
-        : group;
+      // A shard with durable writes keeps no keys of other slots.
+      const slots = isDurable
+        ? group
+        : yield* retry(parts, () => withoutLeftovers(parts, to, group));
       const refusal = yield* moveAtomically(parts, dialect, { from, to, slots });
       if (refusal !== null) {
         fallBack(parts, refusal);
@@ -176,7 +178,7 @@ function fallBack({ isAtomicOnly, note }: MigrationParts, refusal: string): void
   note(`Moving key by key, because the atomic migration is refused: ${refusal}.`);
 }
 
-/** Valkey 9.1 crashes when it begins an atomic import of a slot of which it has a key. */
+/** An atomic import would delete the target's leftover keys of a slot, and Valkey 9.1 would crash. Key by key, they join the others. */
 function* withoutLeftovers(
   parts: MigrationParts,
   to: string,
@@ -184,11 +186,37 @@ function* withoutLeftovers(
 ): ClusterTask<SlotSet> {
   const { cluster } = parts;
   const target = cluster.successorOf(to);
-  const counts = yield* cluster.countKeys(target, slots.difference(cluster.slotsOf(target)));
-  const filled = SlotSet.from([...counts.keys()].filter((slot) => counts.get(slot) !== 0));
+  const filled = yield* leftoversOf(cluster, target, slots);
   if (filled.count > 0)
     fallBack(parts, `${cluster.nameOf(target)} has leftover keys of slots ${briefly(filled)}`);
   return slots.difference(filled);
+}
+
+/** A source hands its leftover keys to their owners if the caller asks for their slots, or if it would drop them with its last slot. */
+function* returnLeftovers(parts: MigrationParts, steps: readonly SlotMove[]): ClusterTask<void> {
+  const { cluster } = parts;
+  const given = new Map<string, SlotSet>();
+  for (const { from, slots } of steps) {
+    const source = cluster.successorOf(from);
+    given.set(source, slots.union(given.get(source) ?? SlotSet.EMPTY));
+  }
+  for (const [source, slots] of given) {
+    const own = cluster.slotsOf(source);
+    const isEmptied = own.count > 0 && slots.includes(own);
+    if (!isEmptied && own.includes(slots)) continue;
+    if (yield* hasDurableWrites(cluster, [source])) continue;
+    if (isEmptied && !(yield* mayHaveForeignKeys(cluster, source))) continue;
+    const closed = (isEmptied ? SlotSet.ALL : slots).difference(
+      openSlotsOf(cluster.views.values()),
+    );
+    const filled = yield* leftoversOf(cluster, source, closed);
+    if (filled.count === 0) continue;
+    parts.note(
+      `${cluster.nameOf(source)} has leftover keys of slots ${briefly(filled)}. They move to their owners.`,
+    );
+    yield* repairSlots(parts, filled);
+    yield* cluster.look();
+  }
 }
 
 /** Clients of a database that the source uses may write to the slots at any time, so it counts even if the slots have no keys in it. */
@@ -222,25 +250,4 @@ function* requireKeyByKey(
   if (!isFailure(check) && textOf(fieldsOf(check).get('rdb-version-check')) === 'relaxed') return;
   const message = `${cluster.nameOf(target)} (${receiver.name}) cannot read the keys of ${cluster.nameOf(source)} (${sender.name}). Move the slots to a node of slotmesh first, and from there to the target`;
   throw new MigrationError('INCOMPATIBLE_DATA', message);
-}
-
-/** Splits slots into groups of at most `slotsMax` slots and about `keysMax` keys. */
-function splitSlots(
-  keys: ReadonlyMap<number, number>,
-  slotsMax: number,
-  keysMax: number,
-): SlotSet[] {
-  const groups: number[][] = [];
-  let sum = 0;
-  for (const [slot, count] of keys) {
-    const group = groups.at(-1);
-    sum += count;
-    if (group !== undefined && group.length < slotsMax && sum <= keysMax) {
-      group.push(slot);
-    } else {
-      groups.push([slot]);
-      sum = count;
-    }
-  }
-  return groups.map((group) => SlotSet.from(group));
 }

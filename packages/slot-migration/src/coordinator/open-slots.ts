@@ -43,8 +43,11 @@ export function* closeOpenSlots(
   for (const route of routesOf(cluster)) {
     const { slot, from, to } = route;
     const goal = steps.find(({ slots }) => slots.has(slot))?.to;
-    if (goal === from) yield* sendBack(route, '');
-    else if (!limits.ignoreMemory) {
+    if (goal === from) {
+      if ((yield* sendBack(route, '')) !== null) continue;
+      const keysOf = () => cluster.countKeys(cluster.successorOf(to), SlotSet.of(slot));
+      parts.meter.expect(yield* retry(parts, keysOf));
+    } else if (!limits.ignoreMemory) {
       const move = { from, to, slots: SlotSet.of(slot) };
       const [shortage] = yield* retry(parts, () => findShortages(cluster, [move]));
       if (shortage?.isFullCache === false) yield* sendBack(route, `, because ${shortage.message}`);

@@ -33,6 +33,8 @@ const SCRIPT = `for _, line in ipairs(ARGV) do
   redis.call(unpack(words))
 end`;
 
+const BUMP: Command = ['CLUSTER', 'BUMPEPOCH'];
+
 /** After this time, the wait for a config epoch counts as a failed attempt. */
 const EPOCH_MS_MAX = 1000;
 
@@ -105,7 +107,7 @@ function* swapParts(parts: MigrationParts, route: KeyRoute): ClusterTask<void> {
   if (cluster.slotsOf(from).has(slot)) {
     if (cluster.views.get(from)?.migrating.has(slot) !== true) return;
     // This also shows that the user may do step 3.
-    yield* runBatch(cluster, to, atTarget, [importing]);
+    yield* runBatch(cluster, to, atTarget, [importing, ...(atTarget === 'none' ? [BUMP] : [])]);
     const isDivided = yield* hasKeys(cluster, to, slot);
     if (isDivided) yield* prepare(parts, route, kinds);
     else {
@@ -136,7 +138,7 @@ function* swapParts(parts: MigrationParts, route: KeyRoute): ClusterTask<void> {
   // Outside a transaction, SETSLOT waits until the replicas have it.
   if (canPark) yield* cluster.command(from, parking);
   // The end of an import raises the config epoch too, but tells all nodes at once.
-  const newEpoch = atTarget === 'none' ? ['CLUSTER', 'BUMPEPOCH'] : importing;
+  const newEpoch = atTarget === 'none' ? BUMP : importing;
   const taking = cluster.slotsOf(to).has(slot) ? [] : [newEpoch, setSlot(slot, 'NODE', to)];
   yield* runBatch(cluster, to, atTarget, [...taking, setSlot(slot, 'MIGRATING', from)]);
   if (atTarget === 'none') yield* cluster.command(from, [setSlot(slot, 'NODE', to)]);

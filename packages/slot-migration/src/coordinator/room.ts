@@ -7,9 +7,9 @@ import { briefly } from '../plan/wording.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { readInfos } from './node-infos.ts';
-import type { Info } from './replies.ts';
+import { type Info, keyCountOf } from './replies.ts';
 import type { MigrationParts } from './retry.ts';
-import type { SlotMove } from './slot-move.ts';
+import { type SlotMove, splitSlots } from './slot-move.ts';
 import type { ClusterTask } from './task.ts';
 
 /** A cache that uses this share of its `maxmemory` is at its limit. */
@@ -17,6 +17,8 @@ const FULL_SHARE = 0.95;
 /** One measurement looks at this many slots, and at about this many keys. */
 const SAMPLE_SLOTS = 128;
 const SAMPLE_KEYS = 1024;
+/** A thorough measurement asks for this many keys at once, and for no more of one slot. */
+const BATCH_KEYS = 10_000;
 
 /** A move for which the target has no room. */
 export interface Shortage {
@@ -88,8 +90,13 @@ export function* findShortages(
   const shortages = new Map<string, Shortage>();
   for (const { from, to, slots } of moves) {
     const [source, target] = [infoOf(from), infoOf(to)];
-    const bytes = Math.min(yield* measureSlots(cluster, from, slots), usedBytesOf(source));
     const free = Math.max(0, limitOf(target) - usedBy(to));
+    let size = yield* measureSlots(cluster, from, slots, false);
+    // A few large keys escape a sample. They are at most the memory that keys of the sample's size leave unexplained.
+    const unexplained = usedBytesOf(source) - (keyCountOf(source) * size.bytes) / size.keys;
+    if (size.bytes <= free && size.bytes + unexplained > free && !isFullCache(source, target))
+      size = yield* measureSlots(cluster, from, slots, true);
+    const bytes = Math.min(size.bytes, usedBytesOf(source));
     used.set(from, usedBy(from) - bytes).set(to, usedBy(to) + bytes);
     if (bytes <= free || shortages.has(to)) continue;
     shortages.set(to, {
@@ -101,17 +108,26 @@ export function* findShortages(
   return [...shortages.values()];
 }
 
-/** Estimates the memory of a node's keys in the slots from a sample. 0 if the user may not take one. */
-function* measureSlots(cluster: ClusterAccess, node: string, slots: SlotSet): ClusterTask<number> {
-  let bytes = 0;
+/** Estimates the memory of a node's keys in the slots from a sample, or from nearly all keys. 0 if the user may not ask. */
+function* measureSlots(
+  cluster: ClusterAccess,
+  node: string,
+  slots: SlotSet,
+  isThorough: boolean,
+): ClusterTask<{ bytes: number; keys: number }> {
+  let [bytes, keys] = [0, 0];
   try {
     for (const [database, counts] of yield* cluster.countByDatabase(node, slots)) {
-      bytes += yield* measureDatabase(cluster, node, database, counts);
+      keys += sumOf([...counts.values()]);
+      for (const group of isThorough ? splitSlots(counts, SAMPLE_SLOTS, BATCH_KEYS) : [slots]) {
+        const part = new Map([...counts].filter(([slot]) => group.has(slot)));
+        bytes += yield* measureDatabase(cluster, node, database, part, isThorough);
+      }
     }
   } catch (error) {
     if (!(error instanceof MigrationError) || error.isPassing) throw error;
   }
-  return bytes;
+  return { bytes, keys };
 }
 
 function* measureDatabase(
@@ -119,12 +135,13 @@ function* measureDatabase(
   node: string,
   database: number,
   counts: ReadonlyMap<number, number>,
+  isThorough: boolean,
 ): ClusterTask<number> {
   const filled = [...counts].sort(([, a], [, b]) => b - a);
   const stride = Math.ceil(filled.length / SAMPLE_SLOTS);
   // The slots with most keys weigh most, so they are always measured.
   const chosen = filled.filter((_, i) => i < SAMPLE_SLOTS / 8 || i % stride === 0);
-  const keysEach = String(Math.ceil(SAMPLE_KEYS / chosen.length));
+  const keysEach = String(isThorough ? BATCH_KEYS : Math.ceil(SAMPLE_KEYS / chosen.length));
   const listing = chosen.map(([slot]) => ['CLUSTER', 'GETKEYSINSLOT', String(slot), keysEach]);
   const lists = (yield* cluster.commandIn(node, database, listing)) as Uint8Array[][];
   const asking = cluster.slotsOf(node).includes(SlotSet.from(counts.keys())) ? [] : [['ASKING']];

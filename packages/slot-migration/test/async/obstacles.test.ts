@@ -95,6 +95,23 @@ describeWithRedis('Redis 7.0', () => goesBack(redisServer));
 describeWithNewerServers('a full target', goesBack);
 
 describeWithReference('Valkey', () => {
+  it('a slot stays open if the user lacks a right that going back needs', async () => {
+    const { servers, client } = await start([VALKEY_9, VALKEY_9]);
+    const [source, target] = servers;
+    const [replica] = await fleet.start([VALKEY_9], PATIENT);
+    await joinAll(fleet.servers);
+    await follow(replica, target, fleet.servers);
+    await fill(source, 'b');
+    await limit(target, 2_500_000);
+    const job = { slots: SLOT, to: target.address, keyByKey: true, ignoreMemory: true };
+    await expect(migrateSlots(client, job)).rejects.toThrow('stay open');
+    for (const one of servers) await one.call('ACL', 'SETUSER', 'default', '-cluster|bumpepoch');
+    const back = migrateSlots(client, { slots: SLOT, to: source.address });
+    await expect(back).rejects.toThrow('BUMPEPOCH');
+    expect(await source.text('CLUSTER', 'NODES')).toContain(`[${SLOT}->-`);
+    expect(await target.text('CLUSTER', 'NODES')).toContain(`[${SLOT}-<-`);
+  });
+
   it('a cache with room to spare is refused, and with ignoreMemory its evictions are counted', async () => {
     const { servers, client } = await start(
       [VALKEY_9, VALKEY_9],
