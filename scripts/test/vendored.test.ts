@@ -54,7 +54,8 @@ it.for([
   await capture(manager, manager, ['install'], { cwd, env });
   await addPackages(cwd, ['--save-dev', '@slotmesh/cluster-bus'], env);
   expect(readdirSync(cwd).filter((name) => name.includes('lock'))).toEqual([lockfile]);
-  expect(readdirSync(join(cwd, 'vendor/slotmesh'))).toHaveLength(2);
+  // cluster-bus, crc16-slots and machine, without the outdated file.
+  expect(readdirSync(join(cwd, 'vendor/slotmesh'))).toHaveLength(3);
   const { devDependencies } = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8'));
   expect(devDependencies).toHaveProperty('@slotmesh/cluster-bus');
 
