@@ -128,7 +128,7 @@ class Driver extends EventEmitter<BusNodeEvents> implements BusNode {
       input: (input) => this.#turn(input),
       dropped: () => {},
       sendBufferMax: () => SEND_BUFFER_BYTES_MAX,
-      connectTimeoutMs: () => nodeTimeoutMs,
+      connectTimeoutMs: () => 2 * nodeTimeoutMs,
       isMember: (link) => this.#core.isLinkOfMember(link),
       strangersMax: () => STRANGERS_MAX,
     });

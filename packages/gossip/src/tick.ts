@@ -8,6 +8,7 @@ import { addGuesses, tryCandidates } from './addresses/candidates.ts';
 import { detectPfail, sweepReports } from './failure.ts';
 import { Collectors } from './links/collectors.ts';
 import { unprovenPauseMs } from './links/link-proof.ts';
+import { hasHadItsTime } from './links/patience.ts';
 import { sendPing } from './links/ping.ts';
 import { Turns, takesTurns, turnMsMin } from './links/turns.ts';
 import { needsWarning, warnOf } from './links/warnings.ts';
@@ -243,8 +244,7 @@ function beginListening(context: GossipContext, isLate: boolean): void {
 
 /**
  * Replaces a link on which an answer has been pending for half a node timeout: the link may be dead
- * although the node is alive. An open link gets at least a full node timeout. One that does not open
- * gets half of it: the network may have lost its first packet.
+ * although the node is alive. patience.ts says how long a new link is kept.
  * Redis keeps such a link while messages arrive on the other link. But a pending PING blocks the
  * next one, and only answers on this link extend the lease.
  */
@@ -255,12 +255,11 @@ function recycleLink(context: GossipContext, node: NodeIndex): void {
   const link = topology.outboundLink(node);
   if (link === NO_LINK) return;
   const { nodeTimeoutMs } = options;
-  const ageMs = nowMs - links.createdMs(link);
   // The link does not time a PING that cannot extend the lease.
   const sentMs = links.pingSentMs(link) || topology.pingSentMs(node);
   const isSilent = nowMs - sentMs > nodeTimeoutMs / 2;
-  const isDead = links.isUp(link) ? isSilent && ageMs > nodeTimeoutMs : ageMs > nodeTimeoutMs / 2;
-  if (isDead) context.dropLink(link);
+  if (links.isUp(link) && !isSilent) return;
+  if (hasHadItsTime(context, link, node, nodeTimeoutMs)) context.dropLink(link);
 }
 
 /**

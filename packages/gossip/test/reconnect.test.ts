@@ -31,6 +31,18 @@ it('gives a connection half a node timeout to open, so that the next one comes b
   expect(bench.topology.isPfail(node)).toBe(false);
 });
 
+it('gives a connection more time to open the longer the node is silent, up to two node timeouts', () => {
+  const bench = new Bench();
+  const address = { host: '10.0.0.9', port: 7000, altPort: 0, busPort: 17000 };
+  bench.topology.addNode({ id: id('a'), address, createdMs: bench.nowMs });
+  const attemptsMs: number[] = [];
+  while (attemptsMs.length < 7) {
+    if (bench.run(100).some(({ kind }) => kind === 'connect')) attemptsMs.push(bench.nowMs);
+  }
+  const timeouts = attemptsMs.slice(1).map((ms, i) => (ms - attemptsMs[i]) / OPTIONS.nodeTimeoutMs);
+  expect(timeouts.map((one) => Math.floor(2 * one) / 2)).toEqual([0.5, 0.5, 1, 2, 2, 2]);
+});
+
 it('asks a voter whose token is missing with growing pauses, although the lease lacks its answer', () => {
   const bench = new Bench({ lease: true, nodeTimeoutMs: 15_000, noRandomPing: true });
   const address = { host: '10.0.0.9', port: 7000, altPort: 0, busPort: 17000 };

@@ -12,6 +12,7 @@ import {
   type NodeAddress,
   type NodeIndex,
 } from '@slotmesh/topology';
+import { hasHadItsTime } from '../links/patience.ts';
 import { noteSighting } from '../messages/sightings.ts';
 import { type Candidate, type GossipContext, Source } from '../state/context.ts';
 import {
@@ -100,8 +101,7 @@ export function tryCandidates(context: GossipContext, least: Source): void {
     for (const one of fresh) {
       const { link, source } = one;
       if (links.has(link)) {
-        const limitMs = links.isUp(link) ? timeoutMs : timeoutMs / 2;
-        if (nowMs - links.createdMs(link) > limitMs) context.dropLink(link);
+        if (hasHadItsTime(context, link, node, timeoutMs)) context.dropLink(link);
         else free[source]--;
       } else if (source >= least && one.dueMs <= nowMs && mayMove(context, node, one))
         due.push(one);

@@ -133,7 +133,7 @@ export function claimLink(
     attachInboundLink(context, sender, link);
     return true;
   }
-  dropStaleAttempt(context, sender);
+  dropStaleAttempt(context, sender, link);
   if (topology.outboundLink(sender) === NO_LINK) context.reconnectNow.add(sender);
   else if (proof.isDemanded) {
     // A PONG with a wrong token answers a demand that has reached the wrong node, for example after two nodes have swapped their
@@ -145,12 +145,18 @@ export function claimLink(
   return false;
 }
 
-/** The member seems to be back. An attempt to connect from the time when it was down may wait for seconds until it sends its next packet. */
-function dropStaleAttempt(context: GossipContext, node: NodeIndex): void {
+/**
+ * The member seems to be back. An attempt to connect from the time when it was down may wait for seconds until it sends its next packet.
+ * An attempt that began after the member had opened `inbound` is only slow.
+ */
+function dropStaleAttempt(context: GossipContext, node: NodeIndex, inbound: LinkId): void {
   const { topology, links, nowMs } = context;
   const link = topology.outboundLink(node);
   if (link === NO_LINK || links.isUp(link)) return;
-  if (nowMs - links.createdMs(link) > STALE_ATTEMPT_MS) context.dropLink(link);
+  const createdMs = links.createdMs(link);
+  if (createdMs < links.createdMs(inbound) && nowMs - createdMs > STALE_ATTEMPT_MS) {
+    context.dropLink(link);
+  }
 }
 
 function proofIn(message: BusMessage, sender: string): Proof | null {

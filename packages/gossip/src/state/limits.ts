@@ -34,6 +34,9 @@ export const RECONNECT_PAUSE_MS_PER_NODE = 50;
 /** An attempt to connect that has taken this long has lost its first packet. */
 export const STALE_ATTEMPT_MS = 1000;
 
+/** Node timeouts for which a link may be opening. A longer time would delay the end of a partition. */
+export const OPENING_TIMEOUTS_MAX = 2;
+
 /** Gossip entries for a member that knows the same nodes. */
 export const FEW_ENTRIES = 8;
 

@@ -69,6 +69,8 @@ export interface Seed {
 }
 
 const HELLO_TIMEOUT_MS = 2000;
+/** All members call the listed nodes at once after a restart. If they gave up early, their new connections would keep those overloaded. */
+const MEMBER_TIMEOUT_MS = 5000;
 
 /** Null if the text is anything else. Unknown fields are left to later releases. */
 export function parseHello(text: string): HelloReply | null {
@@ -99,7 +101,10 @@ export function* takeCensus(
   seeds: readonly Seed[],
   callers: readonly Caller[],
 ): ClusterTask<Census> {
-  const cluster = new ClusterAccess([], HELLO_TIMEOUT_MS);
+  const cluster = new ClusterAccess(
+    [],
+    own.kind === 'member' ? MEMBER_TIMEOUT_MS : HELLO_TIMEOUT_MS,
+  );
   const command = automationOrder('HELLO', JSON.stringify(own));
   const contacts = new Map<string, Contact>();
   const asked = new Set<string>();

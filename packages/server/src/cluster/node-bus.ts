@@ -44,7 +44,9 @@ export function openBus(
     nowMs: () => clocks.clusterNow(),
     dropped: ({ kind }) => core.stats.countReceived(kind),
     sendBufferMax: () => config.number('cluster-link-sendbuf-limit'),
-    connectTimeoutMs: () => Math.max(config.number('cluster-node-timeout'), CONNECT_TIMEOUT_MS_MIN),
+    // Gossip gives up earlier, unless the member has been silent for long.
+    connectTimeoutMs: () =>
+      Math.max(2 * config.number('cluster-node-timeout'), CONNECT_TIMEOUT_MS_MIN),
     isMember: (link) => core.isLinkOfMember(link),
     strangersMax: () => Math.max(1, Math.floor(config.number('maxclients') * STRANGERS_SHARE)),
   });

@@ -81,6 +81,7 @@ export class Joining {
         ? topology.size === 1 || topology.ownerOf(0) === topology.self
         : !isFounded || isAlone || standing !== 'admitted' || missesPeer;
     if (isDue || this.#listed.length === 0) this.rounds.wake();
+    else this.rounds.stop();
   }
 
   #resolve(done: (seeds: Seed[]) => void): void {
@@ -102,6 +103,8 @@ export class Joining {
   #visit(seeds: readonly Seed[]): void {
     const own = this.#reception.hello;
     this.#listed = seeds.flatMap(({ addresses }) => addresses);
+    // Each new connection costs a listed node a TLS handshake, and all members call the same few while they miss a peer.
+    this.rounds.keepsLinks = this.#listed.length <= SAMPLE_SIZE;
     const visited = own.kind === 'member' ? this.#sample() : seeds;
     this.rounds.run(takeCensus(own, visited, this.#reception.callers), {}, (census) => {
       const membership = this.#membership;

@@ -91,7 +91,8 @@ export class Reception {
       if (own.isPaused || isForgotten) return;
     } else {
       const isFailing = topology.isPfail(node) || topology.isFail(node);
-      if (!isFailing || topology.addressOf(node).host === host) return;
+      const known = topology.addressOf(node);
+      if (!isFailing || (known.host === host && known.busPort === busPort)) return;
     }
     cluster.execute({ kind: 'meet', host, port, busPort });
   }

@@ -20,6 +20,8 @@ export class Rounds {
   waitsFor = '';
   /** A round runs, or the next one is scheduled. */
   isActive = false;
+  /** The connections outlast an idle round, until {@link stop}. */
+  keepsLinks = false;
   readonly #parts: AutomationParts;
   readonly #begin: () => void;
   #runner: TaskRunner | null = null;
@@ -51,7 +53,9 @@ export class Rounds {
 
   end(round: Round): void {
     if (round.kind === 'idle') {
-      this.stop();
+      if (!this.keepsLinks) this.stop();
+      this.isActive = false;
+      this.waitsFor = '';
       return;
     }
     const { host, log, cluster } = this.#parts;
