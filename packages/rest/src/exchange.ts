@@ -37,6 +37,8 @@ export interface Admission {
   readonly route: Route;
   readonly format: Format;
   readonly isHead: boolean;
+  /** For a subscriber: it parses each message as JSON. */
+  readonly decodesJson: boolean;
   /** For the response. */
   readonly headers: string[];
   readonly responder: RestResponder;

@@ -120,16 +120,21 @@ function writeUnicode(out: ByteWriter, from: Uint8Array): void {
 }
 
 /**
- * Writes a message, a confirmation or a line of MONITOR. A line break would cut the event, or forge another. So a payload that has one
- * becomes a string of JSON, which Upstash's client decodes. In a name, line breaks are only escaped.
+ * Writes a message, a confirmation or a line of MONITOR. Line breaks are escaped: they would cut the event, or forge another.
+ * If the reader `decodesJson`, a payload with a line break becomes a string of JSON, and so arrives as it was published.
  */
-export function writeEvent(out: ByteWriter, replies: RespValues, at: number): void {
+export function writeEvent(
+  out: ByteWriter,
+  replies: RespValues,
+  at: number,
+  decodesJson: boolean,
+): void {
   const fields = replies.bytes[at] === ARRAY ? replies.elementsAt(at) : [at];
   for (const field of fields) {
     out.ascii(field === fields[0] ? 'data: ' : ',');
     const bytes = replies.contentAt(field);
     if (!bytes.includes(LF) && !bytes.includes(CR)) out.append(bytes);
-    else if (field === fields.at(-1)) writeSingle(out, replies, field, false);
+    else if (decodesJson && field === fields.at(-1)) writeSingle(out, replies, field, false);
     else {
       for (const [i, byte] of bytes.entries()) {
         if (byte === LF || byte === CR) out.ascii(IN_JSON[byte]);

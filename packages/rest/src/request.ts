@@ -76,6 +76,11 @@ export function formatOf({ headers }: RestRequest): Format {
   throw new Refusal(400, 'ERR Upstash-Response-Format must be json, or resp2 without base64');
 }
 
+/** Upstash's client sends headers of its own, and parses each published message as JSON. */
+export function isOfUpstashClient({ headers }: RestRequest): boolean {
+  return Object.keys(headers).some((name) => name.startsWith('upstash-'));
+}
+
 function pairsOf(url: string): string[] {
   return url.includes('?') ? url.slice(url.indexOf('?') + 1).split('&') : [];
 }

@@ -9,7 +9,7 @@ import { type Admission, Exchange, refuse, tooLarge } from './exchange.ts';
 import { writeEvent } from './json-replies.ts';
 import { BODY_BYTES_MAX, Refusal } from './limits.ts';
 import { Link, type Steps } from './link.ts';
-import { formatOf, routeOf, tokenOf } from './request.ts';
+import { formatOf, isOfUpstashClient, routeOf, tokenOf } from './request.ts';
 import { RespValues } from './resp-values.ts';
 
 const METHODS = ['POST', 'GET', 'PUT', 'HEAD'];
@@ -79,11 +79,13 @@ export class Session implements RestSession {
       const grant = grantOf(tokenOf(request), options);
       if (Number(request.headers['content-length']) > BODY_BYTES_MAX) throw tooLarge();
       const isHead = request.method === 'HEAD';
+      const route = routeOf(request);
       return {
         grant,
-        route: routeOf(request),
+        route,
         format: formatOf(request),
         isHead,
+        decodesJson: route.kind === 'events' && isOfUpstashClient(request),
         headers,
         responder,
       };
@@ -185,7 +187,7 @@ export class Session implements RestSession {
   }
 
   *#stream(exchange: Exchange, args: readonly (string | Uint8Array)[]): Steps {
-    const { grant } = exchange.admission;
+    const { grant, decodesJson } = exchange.admission;
     const isMonitor = args[0] === 'monitor';
     if (isMonitor && grant.isReadOnly) throw new Refusal(400, readOnlyError('monitor'));
     const link = yield* this.#logIn(grant);
@@ -199,7 +201,7 @@ export class Session implements RestSession {
       out.ascii('data: "OK"\n\n');
     }
     for (; messages.length + out.length > 0 || link.failure === null; messages = link.take()) {
-      for (const at of messages) writeEvent(out, link.replies, at);
+      for (const at of messages) writeEvent(out, link.replies, at, decodesJson);
       link.compact();
       if (out.length > 0) events.write(out.view());
       else yield;

@@ -42,8 +42,19 @@ describe.each([1, 1000])('replies in chunks of %i bytes', (chunkBytes) => {
     disconnect();
     expect(response).toMatchObject({
       status: 200,
-      text: `data: subscribe,c,1\n\n${'data: message,c,"a\\ndata: b"\n\n'.repeat(2)}`,
+      text: `data: subscribe,c,1\n\n${'data: message,c,a\\ndata: b\n\n'.repeat(2)}`,
     });
+  });
+
+  it("a message with a line break is a string of JSON for Upstash's client", () => {
+    const { send, push } = scripted(
+      () => '*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n',
+      {},
+      chunkBytes,
+    );
+    const response = send('/subscribe/c', '', { 'upstash-sync-token': '' });
+    push('*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$9\r\na\ndata: b\r\n');
+    expect(response.text).toBe('data: subscribe,c,1\n\ndata: message,c,"a\\ndata: b"\n\n');
   });
 });
 
