@@ -320,6 +320,7 @@ export function report(error: unknown, output: Pick<ToolOutput, 'error'>): numbe
   if (!isKnown) throw error;
   const open = error instanceof MigrationError ? error.openSlots : null;
   const note = open?.count ? `. Slots ${open} are still open: the next run finishes them` : '';
-  output.error(error.code, withLoginAdvice(error.message) + note);
+  const flag = error.code === 'KEY_CONFLICT' ? '. The flag for that is --replace-keys' : '';
+  output.error(error.code, withLoginAdvice(error.message) + flag + note);
   return FAILED;
 }

@@ -180,7 +180,7 @@ export class KeyMover {
     throw new MigrationError(
       'KEY_CONFLICT',
       `key ${name} of slot ${slot} has different values on ${here} and ${there}. Delete the wrong ` +
-        `one, or migrate with replaceKeys (--replace-keys) to keep the values of ${here}`,
+        `one, or migrate with replaceKeys to keep the values of ${here}`,
     );
   }
 

@@ -38,7 +38,7 @@ describe('a key that both nodes have', () => {
     expect(error.code).toBe('KEY_CONFLICT');
     expect(error.message).toBe(
       `key ${JSON.stringify(KEYS[4])} of slot 1 has different values on 127.0.0.1:1 and 127.0.0.1:2. ` +
-        'Delete the wrong one, or migrate with replaceKeys (--replace-keys) to keep the values of 127.0.0.1:1',
+        'Delete the wrong one, or migrate with replaceKeys to keep the values of 127.0.0.1:1',
     );
     // Slot 0 has all its keys on the target, so it could be finished.
     expect(String(error.openSlots)).toBe('1');
