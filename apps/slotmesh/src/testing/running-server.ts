@@ -19,15 +19,24 @@ export interface RunningServerParts extends EndpointParts {
 }
 
 export class RunningServer extends Endpoint implements ServerBase {
-  protected readonly parts: RunningServerParts;
-  protected readonly machine: MemoryNode;
+  readonly #parts: RunningServerParts;
+  readonly #machine: MemoryNode;
   #firstConfig: readonly (readonly [name: string, value: string])[] = [];
 
   constructor(parts: RunningServerParts) {
     const machine = parts.servers.nodes[parts.index];
     super(parts, machine);
-    this.parts = parts;
-    this.machine = machine;
+    this.#parts = parts;
+    this.#machine = machine;
+  }
+
+  // These two are no fields, because a test runner that compares two nodes would walk through all state of their servers.
+  protected get parts(): RunningServerParts {
+    return this.#parts;
+  }
+
+  protected get machine(): MemoryNode {
+    return this.#machine;
   }
 
   get state(): 'running' | 'paused' | 'down' {

@@ -42,6 +42,11 @@ describe('startCluster', () => {
     nodeRedis.destroy();
   });
 
+  it("shows a test runner nothing of a node's inner state", async () => {
+    const { nodes } = await start({ replicas: 0 });
+    expect(Object.keys(nodes[0])).toEqual(['host', 'port', 'url']);
+  });
+
   it('replaces a killed primary, takes it back, and hands over to it', async () => {
     const cluster = await start({ data: DATA });
     const client = new Cluster([{ port: cluster.port }]);
