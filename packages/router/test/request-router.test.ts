@@ -95,7 +95,7 @@ it('repeats the read of a collection after one silent node, but not after two', 
   expect(replies).toEqual([expect.stringContaining('may have stopped the node')]);
 });
 
-it('repeats a read of a durable shard at its second silent primary, but at no third one', () => {
+it('repeats a read of a durable shard at both of its silent primaries, but at no third one', () => {
   const { send, router, table, take, replies } = start();
   const lead = (primary: number) =>
     table.update([[{ start: 0, end: 16383, primary: node(primary), replicas: [] }]]);
@@ -112,9 +112,28 @@ it('repeats a read of a durable shard at its second silent primary, but at no th
   router.wake(3000);
   expect(replies).toEqual([]);
   lose(3000);
+  lead(1);
+  router.wake(4000);
+  expect(replies).toEqual([]);
+  lose(4000);
   lead(3);
   router.wake(5000);
   expect(replies).toEqual([expect.stringContaining('may have stopped the node')]);
+});
+
+it('counts a silent node once, also if the table gives it another address', () => {
+  const { send, router, table, take, reply, replies } = start();
+  const lead = (primary) => table.update([[{ start: 0, end: 16383, primary, replicas: [] }]]);
+  lead({ ...node(1), id: 'a', host: 'seed' });
+  send(0, 'HGETALL a');
+  router.lost(0, take(), true, true);
+  lead({ ...node(1), id: 'a' });
+  router.wake(1000);
+  router.lost(1000, take(), true, true);
+  lead({ ...node(2), id: 'b' });
+  router.wake(3000);
+  reply(3000, '*0');
+  expect(replies).toEqual(['*0']);
 });
 
 it('repeats a read that has overtaken a refused write', () => {

@@ -5,6 +5,8 @@ import type { Hazard } from '../redirections/hazard.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
 import { ReplyPlace, ReplyQueue, type WriteReply } from './reply-queue.ts';
 
+const NO_NODES: readonly ClusterNode[] = [];
+
 /** A client of a `RequestRouter`. */
 export class RoutedClient extends ReplyQueue {
   /**
@@ -91,12 +93,10 @@ export class PendingRequest extends ReplyPlace {
   /** The node that has closed the connection of an attempt, and how often no other request can have been the cause. */
   droppedBy: ClusterNode | null = null;
   blameCount = 0;
-  /** How often a node has fallen silent while it had this request. */
-  stallCount = 0;
-  /** The node of the last of those times. */
-  stalledAt: ClusterNode | null = null;
-  /** The only node at which this request may be repeated, because two have fallen silent with it. */
-  boundTo: ClusterNode | null = null;
+  /** The nodes that have fallen silent while they had this request, each once. */
+  silentNodes: readonly ClusterNode[] = NO_NODES;
+  /** The request may be repeated only at those nodes. */
+  isBound = false;
   /** Set by `RequestRouter.clear`, for the loss that is reported next; and how often that has happened. */
   isCleared = false;
   clearedCount = 0;

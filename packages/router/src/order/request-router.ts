@@ -313,17 +313,15 @@ export class RequestRouter {
     this.#effects.refresh(lane.node ?? undefined);
     if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
     const hazard = command === null ? pending.hazard : hazardOf(command);
-    if (wasSent && hasStalled && !this.#hasSurvived(pending, isCleared)) {
-      pending.stallCount++;
-      pending.stalledAt = lane.node;
-    }
+    if (wasSent && hasStalled) this.#noteSilence(pending, isCleared);
+    const stallCount = pending.silentNodes.length;
     const isSuspect =
       isCleared || (pending.clearedCount > 0 && hazard !== 'crash')
-        ? mayHaveStoppedTwo(hazard, pending.stallCount, pending.clearedCount)
-        : mayHaveStoppedNode(hazard, pending.stallCount);
+        ? mayHaveStoppedTwo(hazard, stallCount, pending.clearedCount)
+        : mayHaveStoppedNode(hazard, stallCount);
     // A second silent node of a durable shard may only have waited for its replicas. Repeating a read there endangers no successor.
     const mayStay = hazard === 'slow' && pending.clearedCount > 0;
-    if (isSuspect && mayStay) pending.boundTo = pending.stalledAt;
+    if (isSuspect && mayStay) pending.isBound = true;
     if (wasSent && !isRead && !isCleared) {
       this.#failOvertaken(lane, pending);
       this.#fail(pending, LOST);
@@ -336,13 +334,13 @@ export class RequestRouter {
     this.#advance(nowMs, lane);
   }
 
-  /**
-   * Whether a silent node does not count as one that a request has stopped: each node counts once. A write is cleared only
-   * after its shard has answered, so the table shows whether the node is still the primary.
-   */
-  #hasSurvived({ lane, slot, isRead, stalledAt }: PendingRequest, isCleared: boolean): boolean {
-    if (lane.node === stalledAt) return true;
-    return isCleared && !isRead && this.#table.shardOf(slot)?.primary === lane.node;
+  /** A write is cleared only after its shard has answered. So a node that is still the primary then has survived that write. */
+  #noteSilence(request: PendingRequest, isCleared: boolean): void {
+    const { node } = request.lane;
+    if (node === null || wasSilentWith(request, node)) return;
+    const primary = this.#table.shardOf(request.slot)?.primary;
+    if (isCleared && !request.isRead && primary?.isSameAs(node)) return;
+    request.silentNodes = [...request.silentNodes, node];
   }
 
   /** The time of the last `wake` effect has come. */
@@ -388,7 +386,7 @@ export class RequestRouter {
           const cause = causeOf(obstacle);
           this.#fail(request, `CLUSTERDOWN no node is known for slot ${lane.slot}${cause}`);
         }
-      } else if (request.boundTo !== null && node !== request.boundTo) {
+      } else if (request.isBound && !wasSilentWith(request, node)) {
         this.#fail(request, BLAMED);
       } else if (request.wait !== null && !prepareBlocking(nowMs, request)) {
         this.#fail(
@@ -494,6 +492,10 @@ export class RequestRouter {
     if (request.onReply === null) request.answer(bytes, start, end);
     else request.onReply(bytes, start, end);
   }
+}
+
+function wasSilentWith({ silentNodes }: PendingRequest, node: ClusterNode): boolean {
+  return silentNodes.some((one) => one.isSameAs(node));
 }
 
 /** Whether a refused request may not be executed after a later one. */

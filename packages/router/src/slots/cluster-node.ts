@@ -20,10 +20,21 @@ export class ClusterNode implements NodeAddress {
   isReachable = true;
   /** Smoothed round-trip time in milliseconds. 0 before the first measurement. */
   latencyMs = 0;
+  #id = '';
 
   constructor(host: string, port: number) {
     this.host = host;
     this.port = port;
+  }
+
+  /** Notes the id that a view gives for this address. @internal */
+  identify(id: string): void {
+    this.#id = id;
+  }
+
+  /** A node can get another address in the table, for example when it has learned its own. @internal */
+  isSameAs(other: ClusterNode): boolean {
+    return other === this || (this.#id !== '' && this.#id === other.#id);
   }
 
   /** Adds a measurement, for example the time of a PING. Needed for reads from the nearest node. */

@@ -89,10 +89,11 @@ export class SlotTable {
   }
 
   #shardOfView({ primary, replicas }: SlotsView): Shard {
-    const [head, ...others] = [primary, ...replicas].map(({ host, port, hostname, zone = '' }) => {
-      const node = this.#nodeAt(host, port);
-      node.hostname = hostname;
-      node.zone = zone;
+    const [head, ...others] = [primary, ...replicas].map((view) => {
+      const node = this.#nodeAt(view.host, view.port);
+      node.identify(view.id ?? '');
+      node.hostname = view.hostname;
+      node.zone = view.zone ?? '';
       return node;
     });
     return new Shard(head, others);
