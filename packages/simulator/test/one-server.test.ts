@@ -55,3 +55,13 @@ test.each([
     expect(outages.emptyStartsOf(0)).toBe(count);
   },
 );
+
+test('a closed connection breaks S8, unless the client has closed it', () => {
+  const failures = [];
+  const world = { nowMs: 0, fail: ({ message }) => failures.push(message) };
+  const outages = new Outages({ slots: [0], world });
+  const lose = (command) => outages.judge(0, 0, () => command, null);
+  outages.leave({ leave: () => lose('GET') });
+  lose('SET');
+  expect(failures).toEqual([expect.stringContaining('SET, sent at 0 ms')]);
+});

@@ -17,7 +17,7 @@ export function logIn(
   const sentMs = world.nowMs;
   line.send([['AUTH', passwordOf(world.options) ?? '']], (replies) => {
     outages.judge(slot, sentMs, () => 'AUTH', replies);
-    if (replies?.[0] !== 'OK') line.leave();
+    if (replies?.[0] !== 'OK') outages.leave(line);
   });
   return line;
 }

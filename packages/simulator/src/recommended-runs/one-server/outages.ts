@@ -3,6 +3,7 @@
 
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { type Reply, ReplyError } from '@slotmesh/resp';
+import type { Line } from '../../applications/line.ts';
 import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
 import { InvariantError } from '../../invariants/invariant.ts';
 import { isLive } from '../../operators/operator.ts';
@@ -49,6 +50,7 @@ export class Outages implements Observer {
   readonly #hadKeys = new Map<SimNode, boolean>();
   #hasServed = false;
   #wasFounded = false;
+  #isClientLeaving = false;
   /** Until this time, the proxy may wait for a cluster whose founding was given up. */
   #refoundedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -122,8 +124,16 @@ export class Outages implements Observer {
     return isNew || Math.max(outageMs, this.#refoundedUntilMs - RETRY_MS) >= sinceMs;
   }
 
+  /** A client closes its connection. That its commands get no reply then is not the proxy's doing. */
+  leave(line: Pick<Line, 'leave'>): void {
+    this.#isClientLeaving = true;
+    line.leave();
+    this.#isClientLeaving = false;
+  }
+
   /** S8, for the replies to commands that were sent at that time. Null stands for a connection that the proxy has closed. */
   judge(slot: number, sentMs: number, what: () => string, replies: readonly Reply[] | null): void {
+    if (this.#isClientLeaving) return;
     const errors = (replies ?? []).flat().filter((reply) => reply instanceof ReplyError);
     const isWrong = errors.length > 0 && !TRUE_ERROR.test(errors[0].message);
     if ((replies !== null && !isWrong) || this.hasFailedSince(slot, sentMs)) return;
