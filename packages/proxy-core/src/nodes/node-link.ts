@@ -5,7 +5,7 @@
 // call MULTI, or Redis 7.0 has no memory left to queue a command), the script is sent bare, and is never repeated.
 //
 // When a node has stalled, later requests are held back until it answers. If it never does, they have not run and cannot be the cause, so
-// they can go to its successor.
+// they can go to its successor. Only empty lines are sent meanwhile: a machine that has restarted answers them with a reset.
 //
 // A write is held back until the node has answered whether it keeps receipts for the link (`link-receipts.ts`).
 //
@@ -47,6 +47,8 @@ const ASKING: Uint8Array = encodeCommand(['ASKING']);
 const MULTI: Uint8Array = encodeCommand(['MULTI']);
 const EXEC: Uint8Array = encodeCommand(['EXEC']);
 const PING: Uint8Array = encodeCommand(['PING']);
+/** A node ignores it, and sends no reply. */
+const EMPTY_LINE: Uint8Array = utf8Bytes('\r\n');
 const READWRITE: Uint8Array = encodeCommand(['READWRITE']);
 const READONLY: Uint8Array = encodeCommand(['READONLY']);
 /** The length of `*1\r\n`, which comes before the reply of a script in that of EXEC. */
@@ -150,7 +152,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   /** Sends no further request until the node has sent something. */
   holdBack(): void {
-    if (this.#isReady) this.#held ??= [];
+    if (!this.#isReady) return;
+    this.#held ??= [];
+    if (this.#output.queuedBytes === 0) this.#output.append(EMPTY_LINE, 0, EMPTY_LINE.length);
   }
 
   /** See `RouterEffects.send`. */

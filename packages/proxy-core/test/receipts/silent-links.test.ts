@@ -1,0 +1,37 @@
+// Links whose node owes a reply and says nothing.
+
+import { expect, it } from 'vitest';
+import { durableShard, holdReplies, repliesTo, sendLines } from '../support/durable-shard.ts';
+
+it('notices that the machine of a primary has restarted, although no connection was closed', () => {
+  const scene = durableShard({ nodeTimeoutSeconds: 600 });
+  const { cluster } = scene;
+  const client = scene.connect();
+  expect(client.call('INCR', 'a')).toBe(1);
+  for (const node of cluster.nodes) node.pause();
+  sendLines(scene, client, ['INCR a']);
+  const processEnded = cluster.network.processEnded.bind(cluster.network);
+  cluster.network.processEnded = (process, host) => processEnded(process, host, false);
+  for (const node of cluster.nodes) node.kill();
+  cluster.advance(2000);
+  for (const node of cluster.nodes) node.start();
+  cluster.advance(15_000);
+  expect(client.received).toEqual([2]);
+});
+
+it('keeps the numbers of receipts while it writes empty lines', () => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const client = scene.connect();
+  expect(client.call('INCR', 'a')).toBe(1);
+  cluster.nodes[0].pause();
+  sendLines(scene, client, ['INCR a']);
+  cluster.advance(1600);
+  cluster.nodes[0].resume();
+  expect(client.next()).toBe(2);
+  const member = holdReplies(scene);
+  sendLines(scene, client, ['INCR a', 'INCR a']);
+  cluster.nodes[0].kill();
+  member.resume();
+  expect(repliesTo(client, ['INCR', 'INCR'])).toEqual([3, 4]);
+});
