@@ -1,7 +1,7 @@
 // CLUSTER DURABLE, and what the mode refuses.
 
 import { describe, expect, it } from 'vitest';
-import { DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
+import { CLOSED, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
 
 const nodesConfOf = (cluster: DurableCluster, node: number): string =>
   new TextDecoder().decode(cluster.nodes[node].disk.files.get('/nodes.conf'));
@@ -128,6 +128,21 @@ describe('CLUSTER DURABLE', () => {
     ]) {
       expect(String(cluster.ask(R1, order))).toMatch(/last copy/);
     }
+  });
+
+  it('closes the connections whose replies wait when a founding resets the node', () => {
+    const cluster = new DurableCluster();
+    cluster.nodes[R1].pause();
+    const replies = cluster.send(P, 'DEL b');
+    cluster.advance(20);
+    expect(replies).toEqual([]);
+    const node = cluster.nodes[P].server.cluster;
+    node.automation = { isFounding: true };
+    const outcome = node.execute({ kind: 'reset', hard: true });
+    node.automation = null;
+    expect(outcome).toMatchObject({ ok: true });
+    cluster.advance(20);
+    expect(replies).toEqual([CLOSED]);
   });
 
   it('refuses a failover at a new replica that has not received the record', () => {

@@ -551,6 +551,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     if (outcome.ok && isLeaving) this.dataDiscarded();
     if (outcome.ok && dropsRecords) {
       this.#effects.length = 0;
+      // The new machine knows nothing of the replies that wait.
+      if (this.holdsReplies) this.#effects.push({ kind: 'abandon' });
       this.machine = this.#newMachine([]);
     }
     return outcome;
