@@ -35,6 +35,8 @@ export function replayData(
       loader.end();
     }
     runCommands(server, commands);
+    // Deleted slots and collections count until they are freed.
+    while (server.keyspace.reclaim(KEYS_PER_STEP) > 0);
     const usedBytes = server.keyspace.usedBytes - emptyBytes;
     const writer = server.persistence.openBase([]);
     for (let hasMore = true; hasMore; ) {

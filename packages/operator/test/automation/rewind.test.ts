@@ -63,6 +63,19 @@ describe('a whole rewind', () => {
     expect(digests(site)).toEqual(wrong);
   });
 
+  it('needs no room for data that its history has deleted', () => {
+    const { site } = filled(1, { maxmemory: '8mb' });
+    const value = 'x'.repeat(10_000);
+    for (let i = 0; i < 550; i++) expect(site.ask('RPUSH', 'list', value)).toBe(i + 1);
+    site.ask('UNLINK', 'list');
+    site.servers.advance(1000);
+    for (let i = 0; i < 550; i++) expect(site.ask('SET', `ballast ${i}`, value)).toBe('OK');
+    const [time, right] = [mark(site), digests(site)];
+    flush(site);
+    rewind(site, { until: time });
+    expect(digests(site)).toEqual(right);
+  });
+
   it('lets no blocked client or open transaction write behind the fence, or act on a stale read', () => {
     const { site } = filled();
     site.ask('RPUSH', 'jobs', 'first');
