@@ -461,7 +461,11 @@ export class SimulatedNode implements SimNode {
   loseDataFile(): void {
     this.#world.tell('losingFiles', this);
     this.fileLossCount++;
-    for (const path of this.appendDisk.image().keys()) this.appendDisk.put(path, null);
+    // The files of users, functions and settings lie beside nodes.conf, and are lost with it.
+    const hasTable = this.disk.read(NODES_FILE) !== null;
+    for (const path of this.appendDisk.image().keys()) {
+      if (!hasTable || !path.startsWith(`${NODES_FILE}.`)) this.appendDisk.put(path, null);
+    }
     this.dataDisk.files.put(DATA_FILE, null);
   }
 

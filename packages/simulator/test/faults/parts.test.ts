@@ -193,3 +193,14 @@ describe('forged messages', () => {
     }
   });
 });
+
+test('a node loses the files of its users with nodes.conf, and not with its data', () => {
+  const [node] = nodes;
+  node.stop('killed', world.dice('test'));
+  node.appendDisk.put('nodes.conf.users', new Uint8Array(1));
+  node.loseDataFile();
+  expect(node.appendDisk.read('nodes.conf.users')).not.toBeNull();
+  node.disk.files.put('nodes.conf', null);
+  node.loseDataFile();
+  expect(node.appendDisk.read('nodes.conf.users')).toBeNull();
+});
