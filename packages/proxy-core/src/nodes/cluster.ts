@@ -52,6 +52,8 @@ const CHECK_INTERVAL_MS = 1_000;
 const ROUTINE_REFRESH_MS = 3_000;
 /** How long a node may be silent when it does not own the slots of its requests any more. */
 const REPLACED_TIMEOUT_MS = 1_000;
+/** How long a link may take to open while its node answers on other connections. */
+const OPENING_MS_MAX = 2_000;
 /** How often a waiting command looks whether a node is known. */
 const TABLE_CHECK_MS = 10;
 const LEARN_TIMEOUT_MS = 5_000;
@@ -418,7 +420,8 @@ export class Cluster implements LinkHost {
           link.node.isReachable = false;
           this.linkFailed(link.node, `no reply for ${Math.round(silentMs)} ms`);
           link.close();
-        } else if (link.hasStalled(nowMs)) {
+        } else if (silentMs > OPENING_MS_MAX && link.isLostUnopened) link.close();
+        else if (link.hasStalled(nowMs)) {
           link.holdBack();
           this.refresh(link.node);
         } else if (!present.has(link.node) && link.waiting === 0) link.close();

@@ -150,6 +150,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     return !this.#isReady || this.#isOpening;
   }
 
+  /** The link has not opened, although its node has answered on a later one. No request was sent, so another link can take them all. */
+  get isLostUnopened(): boolean {
+    return !this.#isReady && this.excusedMs === this.activeMs;
+  }
+
   /** Sends no further request until the node has sent something. */
   holdBack(): void {
     if (!this.#isReady) return;

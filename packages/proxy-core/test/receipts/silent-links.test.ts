@@ -35,3 +35,19 @@ it('keeps the numbers of receipts while it writes empty lines', () => {
   member.resume();
   expect(repliesTo(client, ['INCR', 'INCR'])).toEqual([3, 4]);
 });
+
+it('replaces a link that does not open although its node answers', () => {
+  const scene = durableShard({ nodeTimeoutSeconds: 600 });
+  const { cluster } = scene;
+  const { network } = cluster;
+  const client = scene.connect();
+  cluster.call(0, 'CLIENT', 'KILL', 'TYPE', 'normal');
+  cluster.advance(100);
+  const send = network.send.bind(network);
+  network.send = (to, item) => item.kind === 'opened' || send(to, item);
+  sendLines(scene, client, ['INCR a']);
+  network.send = send;
+  expect(client.received).toEqual([]);
+  cluster.advance(5000);
+  expect(client.received).toEqual([1]);
+});
