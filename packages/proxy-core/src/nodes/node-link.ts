@@ -539,8 +539,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const requests = this.#requests;
     const { router, time } = this.#host;
     const isToBlame = this.#isSide && requests.requestCount() === 1;
-    const hasStalled = this.hasStalled(time.monotonicMs()) && this.excusedMs !== this.activeMs;
-    const wasDropped = this.#wasDropped;
+    const isExcused = this.excusedMs === this.activeMs;
+    const hasStalled = this.hasStalled(time.monotonicMs()) && !isExcused;
+    // A limit closes a connection at once. A node that has answered elsewhere meanwhile was holding the reply.
+    const wasDropped = this.#wasDropped && !(isToBlame && isExcused);
     const lost = this.#takeRequests();
     const { ticket } = this.#receipts;
     this.awaitsReceipts = ticket !== null && lost.some((one) => one.wasSent && !one.request.isRead);

@@ -51,3 +51,23 @@ it('replaces a link that does not open although its node answers', () => {
   cluster.advance(5000);
   expect(client.received).toEqual([1]);
 });
+
+it('does not blame a limit for broken links on which a read has waited for the replicas', () => {
+  const scene = durableShard({}, { 'cluster-node-timeout': '60000' });
+  const { cluster } = scene;
+  const reader = scene.connect();
+  expect(reader.call('SET', 'a', '1')).toBe('OK');
+  for (const replica of cluster.nodes.slice(1)) replica.pause();
+  cluster.connect(0).send(['SET', 'a', '2'], () => undefined);
+  cluster.advance(50);
+  sendLines(scene, reader, ['GET a']);
+  const isToPrimary = ({ localAddress, peer }) =>
+    localAddress === scene.proxy.address && peer.localAddress === cluster.nodes[0].address;
+  for (let i = 0; i < 6; i++) {
+    cluster.advance(2500);
+    for (const end of [...cluster.network.sockets].filter(isToPrimary))
+      cluster.network.break(end, [end, end.peer]);
+  }
+  for (const replica of cluster.nodes.slice(1)) replica.resume();
+  expect(reader.next()).toBe('2');
+});
