@@ -35,12 +35,12 @@ export function* rewindSomeKeys(scene: Scene, dice: Dice, round: number): Story 
   const [a, b, c] = ['a', 'b', 'c'].map(
     (name) => `${prefix}${name}{${tagOf(dice.pick(scene.slots))}}`,
   );
-  yield* scene.insist([
+  yield* scene.insistAmidFaults([
     ['SET', a, 'old'],
     ['HSET', b, 'field', 'old'],
   ]);
   const atMs = yield* markTime(scene);
-  yield* scene.insist([
+  yield* scene.insistAmidFaults([
     ['SET', a, 'new'],
     ['DEL', b],
     ['SET', c, 'new'],
@@ -56,7 +56,7 @@ export function* rewindSomeKeys(scene: Scene, dice: Dice, round: number): Story 
   countUp(scene.outcomes, `rewinds of some keys: ${tool.ending}`);
   demand('S12', tool.text.includes('cannot be loaded') && tool.text);
   if (tool.ending !== 'done') return;
-  const replies = yield* scene.insist([
+  const replies = yield* scene.insistAmidFaults([
     ['GET', a],
     ['HGET', b, 'field'],
     ['EXISTS', c],

@@ -59,8 +59,11 @@ export class Scene {
 
   /** Waits for something that may need loads and synchronizations. */
   eventually(rule: string, ask: () => Verdict): Wait {
-    const withinMs = HEALING_MS + WORKS_PER_HEALING * (this.world.options.workMs ?? 0);
-    return { rule, withinMs, ask };
+    return { rule, withinMs: this.#healingMs, ask };
+  }
+
+  get #healingMs(): number {
+    return HEALING_MS + WORKS_PER_HEALING * (this.world.options.workMs ?? 0);
   }
 
   /** Waits until the cluster has its shape, and no election, load or move is pending. Every incident begins and ends so. */
@@ -82,8 +85,13 @@ export class Scene {
     return this.world.options.fill === 'memory' && reply.message.startsWith('OOM ');
   }
 
+  /** Like {@link insist}, while the faults may leave a shard without a replica in step. It takes no write until a synchronization has ended. */
+  insistAmidFaults(commands: Commands): Story<readonly Reply[]> {
+    return this.insist(commands, this.#healingMs);
+  }
+
   /** Sends commands to the proxy until all are served. */
-  *insist(commands: Commands): Story<readonly Reply[]> {
+  *insist(commands: Commands, withinMs: number = HEALING_MS): Story<readonly Reply[]> {
     let served: readonly Reply[] = [];
     let isWaiting = false;
     let last = 'nothing';
@@ -103,7 +111,7 @@ export class Scene {
       }
       return `the proxy answers ${commands[0][0]} with ${last}`;
     };
-    yield { rule: 'S7', withinMs: HEALING_MS, ask };
+    yield { rule: 'S7', withinMs, ask };
     return served;
   }
 }
