@@ -65,3 +65,9 @@ test('a closed connection breaks S8, unless the client has closed it', () => {
   lose('SET');
   expect(failures).toEqual([expect.stringContaining('SET, sent at 0 ms')]);
 });
+
+test('a founding that is given up excuses only commands whose patience ends before the proxy follows', () => {
+  const outages = new Outages({ slots: [0], world: { nowMs: 8000 } });
+  outages.executed(null, { kind: 'reset', hard: true }, { ok: true });
+  expect([2000, 2001].map((sentMs) => outages.hasFailedSince(0, sentMs))).toEqual([true, false]);
+});

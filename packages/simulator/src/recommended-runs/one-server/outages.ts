@@ -19,8 +19,11 @@ export const RETRY_MS = 20_000;
 const PROBE_EVERY_MS = 500;
 /** The proxy pauses for up to a second between two attempts. So a shard has returned only when it has served for this long. */
 const STEADY_MS = 2000;
-/** The proxy follows a cluster with new ids after 10 seconds of silence, and then pauses once more. */
-const OTHER_CLUSTER_MS = 12_000;
+/**
+ * The proxy follows a cluster with new ids after 10 seconds of silence. Four steps of up to a second each add to that: the refresh that
+ * notices the cluster, the pause between two censuses, the wait for a silent node, and the pause of a command.
+ */
+const OTHER_CLUSTER_MS = 14_000;
 /** A full memory and a wrong type give these errors at one server too. */
 const TRUE_ERROR = /\b(OOM|WRONGTYPE) /;
 /** The proxy cannot tell whether a script or a slow read has stopped its node. So it gives up after two primaries have been replaced. */
