@@ -42,6 +42,8 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
       const isVouchedFor = persistence.guarantor?.dataLoaded(loaded) ?? false;
       cluster?.dataLoaded(!isVouchedFor && !hasData(server, loaded));
       copies?.compareFirst();
+      // Clients that have waited for the load run before this turn ends. They must find the node down if its data are in doubt.
+      cluster?.settle();
       if (topology !== undefined) server.exports.resume();
       if (topology === undefined && primary) replication.follow(primary.host, primary.port);
     }

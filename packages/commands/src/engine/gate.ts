@@ -19,7 +19,7 @@ import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/comman
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import { sameBytes } from '../bytes/bytes.ts';
-import { OUT_OF_MEMORY, READ_ONLY_REPLICA, TRY_AGAIN } from '../data/errors.ts';
+import { LOADING, OUT_OF_MEMORY, READ_ONLY_REPLICA, TRY_AGAIN } from '../data/errors.ts';
 import { NONE } from '../names/columns.ts';
 import { NameTable } from '../names/name-table.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
@@ -111,6 +111,8 @@ export class Gate {
     const route = this.#routeOf(cluster, session, request);
     // A paused script may have deleted the key, and create it again.
     if (route.kind === 'ask' && server.availability.isBusy) return busyText(server);
+    // The key may be in the part of the file that is not loaded yet.
+    if (route.kind === 'ask' && server.availability.isLoading) return LOADING;
     if (route.kind === 'ask') this.#awaitAbsence(session);
     if (route.kind !== 'serve') return redirectionText(route, cluster, session);
     this.slot = slot;

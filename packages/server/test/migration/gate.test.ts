@@ -162,6 +162,24 @@ it('a shard channel in a transaction does not hide that a key has left', () => {
   expect(replies[3]).toMatch(/^-ASK 0 /);
 });
 
+// A missing key may be in the rest of the file, or at a replica. A client waits for a short load, and not for a long one.
+it.each([
+  [50, /^-CLUSTERDOWN /],
+  [1000, /^-LOADING /],
+])('a source that restarts after a crash, with %i ms per file step, gives no ASK', (ms, error) => {
+  const scene = new Scene(1, 0, { appendonly: 'yes', 'slotmesh-writable-delay-ms': '0' }).open();
+  const { cluster } = scene;
+  const source = cluster.nodes[SOURCE];
+  cluster.advance(100);
+  source.kill();
+  source.disk.intercept = (_, proceed) => cluster.time.after(ms, () => proceed());
+  source.start();
+  cluster.advance(ms / 4);
+  const client = scene.talk();
+  client.send(`SET ${NEW} 1`);
+  expect(client.hear(1000)).toEqual([expect.stringMatching(error)]);
+});
+
 describe('while MIGRATE carries a key', () => {
   it('a script that touches it waits, and other scripts run', () => {
     const scene = new Scene().open();
