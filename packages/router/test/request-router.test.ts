@@ -136,6 +136,19 @@ it('counts a silent node once, also if the table gives it another address', () =
   expect(replies).toEqual(['*0']);
 });
 
+it('keeps its patience while the table alternates between two nodes', () => {
+  const { send, router, table, take, reply, replies } = start('primary', { attemptsMax: 5 });
+  send(0, 'GET a');
+  for (let nowMs = 1; nowMs <= 20; nowMs++) {
+    router.lost(nowMs, take(), false);
+    const former = table.shardOf(0).primary;
+    table.update([[{ start: 0, end: 16383, primary: node(1 + (nowMs % 2)), replicas: [] }]]);
+    router.replaced(nowMs, former);
+  }
+  reply(30, ':1');
+  expect(replies).toEqual([':1']);
+});
+
 it('repeats a read that has overtaken a refused write', () => {
   const { send, reply, router, replies, sentNow } = start();
   send(0, 'INCR a');

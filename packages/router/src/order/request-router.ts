@@ -354,6 +354,8 @@ export class RequestRouter {
   replaced(nowMs: number, node: ClusterNode): void {
     for (const lane of this.#alarms.takeEarly((one) => one.node === node)) {
       lane.retryMs = nowMs;
+      // An early attempt is not counted. A table that alternates between two nodes would use up all attempts before their time.
+      if (lane.first !== null) lane.first.attempts--;
       this.#advance(nowMs, lane);
     }
   }
