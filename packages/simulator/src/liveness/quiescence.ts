@@ -146,6 +146,8 @@ function openSlot(nodes: readonly SimNode[]): Verdict {
 function linkFault(nodes: readonly SimNode[], connections: readonly Connection[]): Verdict {
   const opened = new Map<SimNode, Set<SimNode>>(nodes.map((node) => [node, new Set()]));
   for (const { from, to } of connections) {
+    // A candidate for a member's address can be the node's own. That probe has to end first.
+    if (from === to) return `Q4: node ${from.index} has a link to itself`;
     const those = opened.get(from);
     if (those?.has(to)) return `Q4: node ${from.index} has two links to node ${to.index}`;
     those?.add(to);

@@ -12,6 +12,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { forgedMessage } from '../../src/faults/forgery.ts';
 import { startFromFiles } from '../../src/forming.ts';
 import { optionsOf, stream } from '../../src/index.ts';
+import { disagreement } from '../../src/liveness/quiescence.ts';
 import { ClusterWorld } from '../../src/world/cluster-world.ts';
 import type { SimNode, World } from '../../src/world/contract.ts';
 
@@ -203,4 +204,12 @@ test('a node loses the files of its users with nodes.conf, and not with its data
   node.disk.files.put('nodes.conf', null);
   node.loseDataFile();
   expect(node.appendDisk.read('nodes.conf.users')).toBeNull();
+});
+
+test('a cluster is not at rest while a node probes its own address', () => {
+  world.run(5000);
+  expect(disagreement(world)).toBeNull();
+  const probe = { from: nodes[0], to: nodes[0], isOpen: true, channel: 'bus' };
+  const network = { connections: () => [...world.network.connections(), probe] };
+  expect(disagreement({ nodes, network })).toBe('Q4: node 0 has a link to itself');
 });
