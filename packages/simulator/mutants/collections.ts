@@ -34,7 +34,7 @@ export const COLLECTIONS: readonly Mutant[] = [
     ],
     // This bug corrupts memory, and in many runs a walk of a collection then never ends. With this delay the first seed finds it before.
     options: { ...COLLECTED, delay: { minMs: 1, meanMs: 9 } },
-    foundBy: ['C6', 'A12', 'Q5'],
+    foundBy: ['C6', 'A12', 'Q5', 'assert: may have changed data by half'],
     seedsMean: 1,
     seedsMax: 10,
   },

@@ -140,8 +140,8 @@ export const MIGRATION: readonly Mutant[] = [
     edits: [
       {
         file: 'commands/src/operators/cluster/set-slot.ts',
-        find: 'server.moves.openSlots.sendSlot(change.slot)',
-        replace: 'undefined',
+        find: 'server.moves.openSlots.sendSlot(change.slot);',
+        replace: 'undefined;',
       },
     ],
     script: 's56-setslot-and-replicas',

@@ -31,7 +31,7 @@ function play(script) {
 
 /** The message of a package's own check in the text of an error; null for any other exception. A server logs those that it catches. */
 function assertionIn(text) {
-  const [, message] = /(?:Assertion|Topology|NodesConf)Error: (.*)/.exec(text) ?? [];
+  const [, message] = /(?:Assertion|Topology|NodesConf|HalfChanged)Error: (.*)/.exec(text) ?? [];
   return message === undefined ? null : `assert: ${message}`;
 }
 
