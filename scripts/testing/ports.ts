@@ -22,7 +22,8 @@ const handedOut = new Set<number>();
  */
 export const PORTS_FOLDER_VARIABLE = 'SLOTMESH_TEST_PORTS';
 
-function reserve(port: number): boolean {
+/** False if the port was handed out before. */
+export function reserve(port: number): boolean {
   if (handedOut.has(port)) return false;
   handedOut.add(port);
   const folder = process.env[PORTS_FOLDER_VARIABLE];

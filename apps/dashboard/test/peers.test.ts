@@ -88,7 +88,7 @@ function watchAndOperate(kind: ServerKind, name: RegExp, hasSlotStats = true): v
     });
     await eventually('all nodes are scraped', async () => {
       const metrics = await (await fetch(`${dashboard.url}metrics`)).text();
-      expect(metrics.match(/^redis_up.* 1$/gm)).toHaveLength(3);
+      expect(metrics.match(/^redis_up\b.* 1$/gm)).toHaveLength(3);
     });
 
     await viewer.act({ kind: 'failover', node: ids[2] });

@@ -178,7 +178,7 @@ describeWithPromtool('the metrics', () => {
     const dashboard = await start();
     await eventually('all nodes are scraped', async () => {
       const { text } = await ask(dashboard, 'GET /metrics');
-      expect(text.match(/^redis_up.* 1$/gm)).toHaveLength(cluster.nodes.length);
+      expect(text.match(/^redis_up\b.* 1$/gm)).toHaveLength(cluster.nodes.length);
       expect(promtoolFindings(text)).toBe('');
     });
   });

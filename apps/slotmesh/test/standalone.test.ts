@@ -117,7 +117,7 @@ describe.each([
     for (const path of ['', 'page.js', 'page.css']) {
       expect((await fetch(`${dashboard}${path}`)).status).toBe(200);
     }
-    expect(await (await fetch(`${dashboard}metrics`)).text()).toMatch(/^redis_up.* 1$/m);
+    expect(await (await fetch(`${dashboard}metrics`)).text()).toMatch(/^redis_up\b.* 1$/m);
     expect(await ask(first, 'SET', 'a', 'kept')).toBe('OK');
 
     const node = `127.0.0.1:${port}`;

@@ -89,6 +89,6 @@ describe('a scrape', () => {
     for (const node of scene.cluster.nodes) node.kill();
     const page = scene.scrape();
     expect(page).toContain('slotmesh_cluster_reachable 0\n');
-    expect(page.match(/^redis_up.* 0$/gm)).toHaveLength(6);
+    expect(page.match(/^redis_up\b.* 0$/gm)).toHaveLength(6);
   });
 });

@@ -35,7 +35,7 @@ it('with --tls serves every tool, and keeps its authority over a restart', async
   expect((await run(`backup ${node} copy ${ca}`)).code).toBe(0);
   const dashboard = /^Dashboard: (.*)$/m.exec(first.stdout)?.[1];
   expect(
-    (await (await fetch(`${dashboard}metrics`)).text()).match(/^redis_up.* 1$/gm),
+    (await (await fetch(`${dashboard}metrics`)).text()).match(/^redis_up\b.* 1$/gm),
   ).toHaveLength(2);
   await first.end();
 
