@@ -8,7 +8,7 @@ import {
   type ImportRecord,
   parseImportRecord,
 } from '@slotmesh/slot-migration/internal';
-import type { SurveyedNode } from '../admin/survey.ts';
+import { isLoading, type SurveyedNode } from '../admin/survey.ts';
 import type { Server } from './connection.ts';
 import { all, Disruption, ImportError } from './errors.ts';
 import type { ImportAccess } from './ports.ts';
@@ -46,10 +46,11 @@ export class Target {
     return this.#survey.nodes();
   }
 
-  /** @throws Disruption unless each slot has one primary that answers */
+  /** @throws Disruption unless each slot has one primary that answers and has loaded its data. Until then its INFO lacks keys and the record */
   *shards(): Task<Shard[]> {
     const nodes = yield* this.#survey.nodes();
     return ownersOfAll(nodes, 'the cluster').map((node) => {
+      if (isLoading(node)) throw new Disruption(`${node.name} is loading its data`);
       const { info } = node.report!;
       return {
         ...serverOf(node),
@@ -65,9 +66,8 @@ export class Target {
   /** The shards, which all have to be part of this import. */
   *shardsOf(id: string): Task<(Shard & { readonly record: ImportRecord })[]> {
     return (yield* this.shards()).map((shard) => {
-      const { record, info } = shard;
+      const { record } = shard;
       if (record?.id === id) return { ...shard, record };
-      if (info.get('loading') === '1') throw new Disruption(`${nameOf(shard)} is loading its data`);
       throw new LostRecord(
         'IMPORT_FAILED',
         `${nameOf(shard)} is not part of this import any more: it has lost its data, or the import was aborted`,

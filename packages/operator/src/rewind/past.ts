@@ -6,7 +6,7 @@ import { listOf, textOf } from '@slotmesh/resp/internal';
 import { keyCountOf } from '@slotmesh/slot-migration';
 import { databasesOf } from '@slotmesh/slot-migration/internal';
 import { groupBy } from '../admin/survey.ts';
-import { ImportError, refuse } from '../import/errors.ts';
+import { Disruption, ImportError, refuse } from '../import/errors.ts';
 import { type FileKey, fileKeys } from '../import/file-keys.ts';
 import type { Job } from '../import/job.ts';
 import {
@@ -166,10 +166,18 @@ export function* compare(
       output.status(`${keysCompared} keys compared`, { phase: 'comparing', keysCompared });
     }
   }
-  const deleted =
-    match === null || missingOnly ? [] : yield* laterKeys(side, shards, match.text, kept, holdName);
+  const deletes = match !== null && !missingOnly;
+  const deleted = deletes ? yield* laterKeys(side, shards, match.text, kept, holdName) : [];
+  if (deletes) requireSameOwners(shards, yield* target.shards());
   const going = isWhole ? Math.max(0, present - changing - staying) : deleted.length;
   return { returning, changing, going, expired, counts, written, deleted };
+}
+
+/** SCAN gets no redirection, so it misses the keys of a slot that has gone to another node. @throws Disruption */
+function requireSameOwners(before: readonly Shard[], after: readonly Shard[]): void {
+  const stays = ({ node, slots }: Shard): boolean =>
+    after.some((one) => one.node === node && one.slots.equals(slots));
+  if (!before.every(stays)) throw new Disruption('slots have changed their owner');
 }
 
 /** The matching keys that did not exist then. */

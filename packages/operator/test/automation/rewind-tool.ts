@@ -15,12 +15,18 @@ let runCount = 0;
 /** `dies` gets each step of CLUSTER IMPORT that is sent. If it is true, the tool sends nothing more, and `Killed` is thrown. */
 export function rewind(
   site: Site,
-  { namesBytesMax = Infinity, ...command }: RewindCommand & { namesBytesMax?: number },
+  {
+    namesBytesMax = Infinity,
+    onSent,
+    ...command
+  }: RewindCommand & { namesBytesMax?: number; onSent?: ToolProcess['onSent'] },
   dies: (step: string) => boolean = () => false,
 ): RewindResult | null {
   const files = new Map<string, Uint8Array>();
   const tool = new ToolProcess(site);
-  tool.onSent = ([, second, step]) => {
+  tool.onSent = (sent, host) => {
+    const [, second, step] = sent;
+    onSent?.(sent, host);
     tool.isDead ||= second === 'IMPORT' && dies(String(step));
   };
   const job = new Rewind(command, {

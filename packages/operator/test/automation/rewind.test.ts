@@ -1,12 +1,13 @@
+import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { MemoryFiles } from '@slotmesh/memory-host';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { timeText } from '../../src/rewind/time-text.ts';
 import { Folder } from '../admin/folder.ts';
 import { Killed, LIBRARY, type Site } from '../admin/site.ts';
-import { primaries, range, running, shape, until } from './joined.ts';
+import { primaries, range, running, shape, tableOf, until } from './joined.ts';
 import { launch, protectedStore, replace, restart } from './protected.ts';
 import { rewind } from './rewind-tool.ts';
-import { serverOf } from './store.ts';
+import { awaitLoaded, serverOf, slowLoads } from './store.ts';
 
 /** A time between two writes. */
 function mark(site: Site) {
@@ -352,6 +353,45 @@ describe('a rewind of some keys', () => {
     expect(['key 1', 'key 2', 'key 99', 'counter'].map((key) => site.ask('GET', key))).toEqual(
       expected,
     );
+  });
+
+  const ownerOf = (site: Site, slot: number) =>
+    primaries(site).find(
+      (node) => tableOf(site, node).ownerOf(slot) === tableOf(site, node).self,
+    ) as number;
+
+  it('deletes the later keys of a shard that was loading when the tool began', () => {
+    const { site, time } = filled(2);
+    const later = keyForSlot(16_383, 'later');
+    site.ask('SET', later, '1');
+    const owner = ownerOf(site, 16_383);
+    const shardId = site.call(owner, 'CLUSTER', 'MYSHARDID');
+    const shard = running(site).filter((one) => site.call(one, 'CLUSTER', 'MYSHARDID') === shardId);
+    site.kill(...shard);
+    slowLoads(site, Object.fromEntries(shard.map((node) => [node, 4000])));
+    launch(site, ...shard);
+    site.servers.advance(200);
+    const onSent = ([, second]: readonly unknown[]) => {
+      if (second !== 'HISTORY') return;
+      awaitLoaded(site, shard);
+      until(site, () => site.ask('EXISTS', later) === 1);
+    };
+    rewind(site, { until: time, match: 'later*', onSent });
+    expect(site.ask('EXISTS', later)).toBe(0);
+  });
+
+  it('deletes a later key whose slot moves to a shard that it has searched already', () => {
+    const { site, time } = filled(2);
+    const later = keyForSlot(16_383, 'later');
+    site.ask('SET', later, '1');
+    const [from, to] = [16_383, 0].map((slot) => site.name(ownerOf(site, slot)));
+    let scans = 0;
+    const onSent = ([name]: readonly unknown[]) => {
+      if (name === 'SCAN' && ++scans === 1)
+        site.operate({ name: 'move', from, to, slots: SlotSet.of(16_383) });
+    };
+    rewind(site, { until: time, match: 'later*', onSent });
+    expect(site.ask('EXISTS', later)).toBe(0);
   });
 
   it('refuses before any change if their names exceed the memory of the tool', () => {
