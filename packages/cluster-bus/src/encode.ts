@@ -138,17 +138,10 @@ function writeHeader(bytes: Uint8Array, view: DataView, header: BusHeader): void
   writeU16(view, Header.altPort, header.altPort, 'altPort');
   writeU16(view, Header.busPort, header.busPort, 'busPort');
   writeU16(view, Header.flags, header.flags, 'flags');
-  bytes[Header.state] = stateByte(header.clusterState);
+  bytes[Header.state] = header.clusterState === 'ok' ? 0 : 1;
   const messageFlags = checkNumber(header.messageFlags, U16_MAX, 'messageFlags');
   bytes[Header.messageFlags] = messageFlags & 0xff;
   bytes[Header.messageFlags + 1] = messageFlags >> 8;
-}
-
-/** @throws BusEncodeError for a word that would be sent as `fail` by mistake */
-export function stateByte(state: BusHeader['clusterState']): number {
-  if (state === 'ok') return 0;
-  if (state === 'fail' || /^fail/i.test(state)) return 1;
-  return refuse('header.clusterState', "'ok' or 'fail'");
 }
 
 function encodePing({ kind, header, gossip, extensions }: PingMessage, begin: Begin): Uint8Array {

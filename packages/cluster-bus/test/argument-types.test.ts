@@ -31,8 +31,6 @@ const ping = { kind: 'ping', header, gossip: [], extensions: [] };
 const inHeader = (change: object) => ({ header: { ...header, ...change } });
 
 test.each<[string, object]>([
-  ["clusterState must be 'ok' or 'fail'", inHeader({ clusterState: 'OK' })],
-  ["clusterState must be 'ok' or 'fail'", inHeader({ clusterState: undefined })],
   ['slots must be a SlotSet', inHeader({ slots: '0-5' })],
   ['not the bigint 1', inHeader({ offset: 1n })],
   ['port must be a whole number from 0 to 65535, not the bigint 1', inHeader({ port: 1n })],
@@ -49,4 +47,11 @@ test('BusDecoder applies limits in the form of readBusMessages', () => {
   const decoder = new BusDecoder({ limits: { otherFrameBytesMax: 100 } });
   decoder.push(encodeBusMessage({ kind: 'failoverAuthAck', header }));
   expect(() => decoder.next()).toThrow(expect.objectContaining({ code: 'BUS_TOO_LONG' }));
+});
+
+test('sends a header without clusterState as fail', () => {
+  const [without, failed] = [undefined, 'fail'].map((clusterState) =>
+    bus.encodeBusMessage({ ...ping, ...inHeader({ clusterState }) } as never),
+  );
+  expect(without).toEqual(failed);
 });

@@ -2,10 +2,9 @@
 // a primary that was replaced. It interoperates with redis-server 7.0 and Valkey. Where it is
 // stricter, the file of the rule says so.
 
-import { wrongType } from '@slotmesh/crc16-slots/internal';
 import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import { assert, unreachable } from '@slotmesh/machine';
-import { option, readOptions } from '@slotmesh/machine/internal';
+import { readOptions } from '@slotmesh/machine/internal';
 import {
   countEpochSharers,
   EPOCH_MAX,
@@ -69,11 +68,6 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
 
   constructor(parts: WithDefaults<FailoverParts> & { readonly facts: CompleteFacts }) {
     const { topology, random, facts, nowMs } = parts;
-    // Otherwise both mistakes would show only in an election.
-    if (typeof nowMs !== 'number') throw wrongType('nowMs', 'a number', nowMs);
-    if (!random?.below && !parts.options?.electionPolicy) {
-      throw wrongType('random', 'an object with uint32() and below(limit)', random);
-    }
     this.#options = {
       ...failoverDefaults,
       ...readOptions(FAILOVER_RULES, parts.options, failoverDefaults),
@@ -337,10 +331,6 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     effects: EffectSink<FailoverEffect>,
     isFromPrimary = false,
   ): void {
-    // Any other word acts as graceful, which is right only if it means that.
-    if (mode && !/^(graceful|default)$/i.test(mode)) {
-      option.oneOf(['graceful', 'force', 'takeover'])(mode, 'mode');
-    }
     const { epoch } = this.#election;
     const replaced = epoch === 0 ? {} : { replacedEpoch: epoch };
     const notice = { kind: 'manualFailoverAccepted', mode, ...replaced } as const;

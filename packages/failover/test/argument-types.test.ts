@@ -11,13 +11,8 @@ function failoverWith(change: object): Failover {
   return new Failover({ topology, nowMs: 1, random: seededRandom(1), ...change });
 }
 
-test.each<[string, () => unknown]>([
-  ['nowMs must be a number, not undefined', () => failoverWith({ nowMs: undefined })],
-  ['random must be an object with uint32()', () => failoverWith({ random: Math.random })],
-  [
-    'mode must be one of graceful, force, takeover',
-    () => failoverWith({}).failover(1, 'FORCE' as never, { push: () => 0 }),
-  ],
-])('%s', (message, call) => {
-  expect(call).toThrow(message);
+test.each(['nowMs', 'random'])('starts without %s, which a voter does not need', (name) => {
+  const effects: unknown[] = [];
+  failoverWith({ [name]: undefined }).step(100, { kind: 'tick' }, effects);
+  expect(effects).toEqual([]);
 });

@@ -13,11 +13,18 @@ function gossipWith(change: object): Gossip {
 }
 
 test.each([
-  ['nowMs must be a number, not undefined', { nowMs: undefined }],
   ['random must be an object with uint32() and below(limit)', { random: Math.random }],
   ['secrets must be an object with uint32() and below(limit)', { secrets: Math.random }],
 ])('%s', (message, change) => {
   expect(() => gossipWith(change)).toThrow(message);
+});
+
+test('connects to a node although it was made without nowMs', () => {
+  const gossip = gossipWith({ nowMs: undefined });
+  const effects: GossipEffect[] = [];
+  gossip.meet(1, { ...address, busPort: 17001 });
+  gossip.step(101, { kind: 'tick' }, effects);
+  expect(effects).toMatchObject([{ kind: 'connect' }]);
 });
 
 test('tell sends the epoch that it is given', () => {

@@ -1,7 +1,7 @@
 // Hot path: per packet. Writes the short frames of one direction of a link.
 
 import type { SlotRange } from '@slotmesh/crc16-slots';
-import { encodeFrame, type Frame, newFrame, stateByte } from '../encode.ts';
+import { encodeFrame, type Frame, newFrame } from '../encode.ts';
 import { hostField, idField } from '../fields.ts';
 import {
   BITMAP_BYTES,
@@ -170,7 +170,7 @@ function writeParts(
     writeU64(view, at, header.currentEpoch, 'currentEpoch');
     writeU16(view, at + 8, header.flags, 'flags');
     writeU16(view, at + 10, header.messageFlags, 'messageFlags');
-    bytes[at + 12] = stateByte(header.clusterState);
+    bytes[at + 12] = header.clusterState === 'ok' ? 0 : 1;
     at += STATE_BYTES;
   }
   if (parts & Part.role) {

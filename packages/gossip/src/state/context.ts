@@ -237,7 +237,6 @@ export class GossipContext {
 
   constructor(parts: GossipParts) {
     const { topology, options, random, facts, nowMs } = parts;
-    if (typeof nowMs !== 'number') throw wrongType('nowMs', 'a number', nowMs);
     checkRandom('random', random);
     checkRandom('secrets', parts.secrets ?? random);
     this.entryCache = new EntryCache(parts.shareEntry);

@@ -59,7 +59,6 @@ const WORTH_MIN = 0.001;
  *
  * The plan depends on the arguments alone. Nodes that are equally full are used in the given order.
  * @throws PlanError `DUPLICATE_NODE`, `SLOT_HAS_TWO_OWNERS`, `INVALID_NUMBER`, `NO_RECEIVER`, `BYTES_UNKNOWN`
- * @throws TypeError for a limit or `loads` in the wrong argument
  */
 export function planRebalance(
   input: RebalanceInput,
@@ -67,7 +66,6 @@ export function planRebalance(
 ): RebalancePlan {
   const { distribution, metrics } = distributionOf(input, options);
   const threshold = checkAmount('thresholdPercent', options.thresholdPercent ?? 2);
-  refuseIgnoredLimits(input, options);
   const limits = limitsOf(input, options);
   const targets = targetsOf(distribution);
   const before = measure(distribution, targets);
@@ -111,7 +109,7 @@ export function measureBalance(input: RebalanceInput, options: RebalanceOptions 
 }
 
 function distributionOf(
-  { primaries, loads: given }: RebalanceInput,
+  input: RebalanceInput,
   options: RebalanceOptions,
 ): { distribution: Distribution; metrics: SlotLoads['metrics'] } {
   const { strategy = 'adaptive', importance = {}, minimum = {} } = options;
@@ -119,11 +117,8 @@ function distributionOf(
   option.object(importance, 'importance');
   option.object(minimum, 'minimum');
   option.flag(options.useEmptyPrimaries, 'useEmptyPrimaries');
-  if (strategy === 'adaptive' && Object(options).loads && given === undefined) {
-    throw new TypeError('loads belongs in the first argument, beside primaries');
-  }
-  const loads = given ?? {};
-  const taking = primaries
+  const { loads = {} } = { ...options, ...input };
+  const taking = input.primaries
     .map(({ id, slots, weight = 1 }) => ({ id, slots: slotSetOf(slots), weight }))
     .filter(({ slots }) => slots.count > 0 || (options.useEmptyPrimaries ?? true));
   const ids = taking.map(({ id }) => id);
@@ -157,20 +152,16 @@ function slotSetOf(slots: SlotSet): SlotSet {
   return slots.count === undefined ? SlotSet.from(Array.from(slots, Number)) : slots;
 }
 
-/** An ignored limit would move more than the caller has allowed. */
-function refuseIgnoredLimits(input: object, options: RebalanceOptions): void {
-  const both: Record<string, unknown> = { ...options, ...input };
-  for (const [name, mistake] of [
-    ['slotsMax', 'maxSlots'],
-    ['bytesMax', 'maxBytes'],
-  ] as const) {
-    if (options[name] !== undefined || !Number.isFinite(both[name] ?? both[mistake])) continue;
-    throw new TypeError(`the limit must be named ${name}, and be in the second argument`);
-  }
-}
-
-function limitsOf({ loads }: RebalanceInput, options: RebalanceOptions): ScheduleLimits {
-  const { slotsMax = SLOT_COUNT, bytesMax } = options;
+/** Plain JavaScript may give a limit in the first argument, or as `maxSlots`. Ignoring it would move more than the caller has allowed. */
+function limitsOf(input: RebalanceInput, options: RebalanceOptions): ScheduleLimits {
+  const both: RebalanceInput & Record<string, unknown> = { ...options, ...input };
+  const misplaced = (...names: string[]): number | undefined =>
+    names.map((name) => both[name] as number).find(Number.isFinite);
+  const { loads } = both;
+  const {
+    slotsMax = misplaced('slotsMax', 'maxSlots') ?? SLOT_COUNT,
+    bytesMax = loads?.bytes && misplaced('bytesMax', 'maxBytes'),
+  } = options;
   checkAmount('slotsMax', slotsMax);
   if (bytesMax === undefined) {
     return { slotsMax: Math.floor(slotsMax), bytesMax: 0, bytes: null };

@@ -11,13 +11,15 @@ const primaries = [
 const moved = (input: object, options: object = {}) =>
   planRebalance({ primaries, ...input }, options).movedSlots;
 
+const loads = { bytes: () => 10 };
+
 test.each([
-  ['named slotsMax', {}, { maxSlots: 30 }],
-  ['named bytesMax', {}, { maxBytes: 30 }],
-  ['in the second argument', { slotsMax: 30 }, {}],
-  ['loads belongs in the first argument', {}, { loads: { keys: () => 1 } }],
-])('refuses a limit or loads that it would ignore: %s', (message, input, options) => {
-  expect(() => moved(input, options)).toThrow(message);
+  [{}, { maxSlots: 30 }],
+  [{ slotsMax: 30 }, {}],
+  [{ loads }, { maxBytes: 300 }],
+  [{}, { loads, bytesMax: 300 }],
+])('keeps to a limit under another name or in the other argument: %o, %o', (input, options) => {
+  expect(moved(input, options)).toBe(30);
 });
 
 test('takes one object as both arguments, and other names', () => {
