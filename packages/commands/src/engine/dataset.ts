@@ -88,6 +88,11 @@ export class Dataset implements ElementExpiry {
     return this.#server.receipts.table;
   }
 
+  /** This node has led the record `era` to its end. @internal */
+  releaseReceipts(era: string): void {
+    this.#server.receipts.release(era);
+  }
+
   readSettings(): void {
     const { keyspace, settings } = this.#server;
     const keepsKeys = settings.memory.keepsKeys || this.#server.importState.isActive;

@@ -17,7 +17,7 @@ export class AskError extends Error {
 }
 
 /**
- * Sends one or more commands and returns their replies, in which strings are text. Throws an {@link AskError} if the node does
+ * Sends one or more commands and returns their replies, in which strings are text unless `strings` is false. Throws an {@link AskError} if the node does
  * not answer all of them in time or refuses the login. `onOpened` gets the IP address that the connection has reached.
  */
 export function askNode(
@@ -26,13 +26,13 @@ export function askNode(
   greeting: Greeting,
   commands: readonly (readonly CommandArgument[])[],
   timeoutMs: number,
-  onOpened?: (peer: string) => void,
+  { onOpened, strings = true }: { onOpened?: (peer: string) => void; strings?: boolean } = {},
 ): Task<Reply[]> {
   return waitFor((resume, fail, { time }) => {
     const end = (problem: string): void => queue.fail(new AskError(problem));
     const queue: RequestQueue<AskError> = new RequestQueue(
       (_, error) => end(`not a Redis server: ${error.message}`),
-      { strings: true },
+      { strings },
     );
     for (let i = 0; i < greeting.replyCount; i++) {
       queue.expect(1, ([reply]) => isRefusal(reply) && end(reply.message));

@@ -3,23 +3,28 @@
 
 import { CommandFlag } from '@slotmesh/command-table';
 import { RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
-import { encodeCommand } from '@slotmesh/resp';
-import type { RoutedRequest } from '@slotmesh/router';
+import { encodeCommand, type Reply } from '@slotmesh/resp';
+import type { NodeAddress, RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
 import { decodeReply } from '../protocol/merge-replies.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
 import type { Turn } from '../runtime/turn.ts';
+import { AskError, askNode } from './ask-node.ts';
 import { callBatch, type Routing } from './call-slot.ts';
+import type { Greeting } from './greeting.ts';
 import { type Outcome, outcomesOf, type Receipts, type SentRequest } from './receipt-rule.ts';
 import type { BrokenLink, LostRequest } from './request-link.ts';
 
 const STAR = 0x2a;
 const COLON = 0x3a;
+/** The node may be gone for good, and a client waits for its error meanwhile. */
+const FORMER_OWNER_MS = 2000;
 /** Commands that act on the node itself have neither flag. */
 const REPLICATED = CommandFlag.write | CommandFlag.mayReplicate;
 
 interface BrokenLinkHost extends Routing {
   readonly turn: Turn;
+  readonly accesses: { plainGreeting(login: null): Greeting };
   readonly hasDurableWrites: boolean;
   /** The lowest slot of each primary. */
   lowestSlots(): number[];
@@ -44,7 +49,7 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
   if (ticket === null || waiting.length === 0) return;
   // The router may be sending.
   host.turn.defer(() =>
-    startTask(host.turn, askFor(host, ticket, waiting[0].request.slot), (receipts) =>
+    startTask(host.turn, askFor(host, ticket, waiting[0].request.slot, link.node), (receipts) =>
       resume(host, waiting, receipts, report),
     ),
   );
@@ -73,8 +78,16 @@ function resume(
   }
 }
 
-/** Asks the primary of a slot of the link. If that one does not know the link, the slot may have moved, so all primaries are asked. */
-function* askFor(host: BrokenLinkHost, ticket: string, slot: number): Task<Receipts | null> {
+/**
+ * Asks the primary of a slot of the link. If that one does not know the link, the slot may have moved, so all primaries are asked. The last
+ * is the link's own node, whose shard may have given away all slots.
+ */
+function* askFor(
+  host: BrokenLinkHost,
+  ticket: string,
+  slot: number,
+  node: NodeAddress,
+): Task<Receipts | null> {
   const close = (one: number): Uint8Array =>
     encodeCommand([RECEIPTS_COMMAND, 'CLOSE', ticket, String(one)]);
   const ask = (one: number): Task<Uint8Array> =>
@@ -84,21 +97,36 @@ function* askFor(host: BrokenLinkHost, ticket: string, slot: number): Task<Recei
       host.ownCaller,
     );
   const reply = yield* ask(slot);
-  if (reply[0] !== COLON) return receiptsIn(reply);
+  if (reply[0] !== COLON) return receiptsIn(decodeReply(reply));
   const slots = host.lowestSlots();
-  if (slots.length === 1) return null;
-  return yield* waitFor<Receipts | null>((done) => {
+  if (slots.length === 1) return yield* askFormerOwner(host, ticket, node);
+  const moved = yield* waitFor<Receipts | null>((done) => {
     let missing = slots.length;
     for (const one of slots) {
       startTask(host.turn, ask(one), (other) => {
-        if (--missing === 0 || other[0] === STAR) done(receiptsIn(other));
+        if (--missing === 0 || other[0] === STAR) done(receiptsIn(decodeReply(other)));
       });
     }
   });
+  return moved ?? (yield* askFormerOwner(host, ticket, node));
 }
 
-function receiptsIn(reply: Uint8Array): Receipts | null {
-  const list = reply[0] === STAR ? decodeReply(reply) : null;
+function* askFormerOwner(
+  { network, accesses }: BrokenLinkHost,
+  ticket: string,
+  node: NodeAddress,
+): Task<Receipts | null> {
+  const [greeting, close] = [accesses.plainGreeting(null), [RECEIPTS_COMMAND, 'CLOSE', ticket]];
+  try {
+    const replies = askNode(network, node, greeting, [close], FORMER_OWNER_MS, { strings: false });
+    return receiptsIn((yield* replies)[0]);
+  } catch (error) {
+    if (error instanceof AskError) return null;
+    throw error;
+  }
+}
+
+function receiptsIn(list: Reply): Receipts | null {
   if (!Array.isArray(list)) return null;
   const replies = new Map<number, Uint8Array>();
   for (let i = 1; i + 1 < list.length; i += 2)

@@ -164,15 +164,16 @@ export class ClusterIdentity {
       this.#nowMs - this.#deniedMs < DENIAL_VALID_MS ? ['SLOTS'] : ['SLOTS', 'NODES'];
     const commands = subjects.map((subject) => ['CLUSTER', subject]);
     let peer = '';
+    const onOpened = (ip: string): void => {
+      peer = ip;
+    };
     const [reply, nodes = null] = yield* askNode(
       network,
       node,
       greeting(),
       commands,
       timeoutMs,
-      (ip) => {
-        peer = ip;
-      },
+      { onOpened },
     );
     const view = viewOf(reply);
     const members = view.length === 0 ? null : readMemberList(nodes);

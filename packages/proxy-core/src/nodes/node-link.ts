@@ -548,6 +548,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.awaitsReceipts = ticket !== null && lost.some((one) => one.wasSent && !one.request.isRead);
     if (!this.awaitsReceipts) this.#halfClosed?.onClosed();
     this.#host.linkBroke({
+      node: this.node,
       requests: lost,
       ticket,
       refusesWrites: this.#receipts.refusesWrites,

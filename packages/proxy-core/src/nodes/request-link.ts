@@ -1,6 +1,6 @@
 // Where requests go, and who hears of their replies.
 
-import type { RoutedRequest } from '@slotmesh/router';
+import type { NodeAddress, RoutedRequest } from '@slotmesh/router';
 
 /** A connection to a node, or something in its place. */
 export interface RequestLink {
@@ -22,6 +22,7 @@ export interface LostRequest {
 
 /** A connection that has ended with unanswered requests. */
 export interface BrokenLink {
+  readonly node: NodeAddress;
   /** In the order in which they were sent. */
   readonly requests: readonly LostRequest[];
   /** Null if the link had no receipts, or nobody waits for them. */

@@ -54,6 +54,8 @@ export class Receipts {
   readonly #note = new NoteWriter();
   /** The connections of links, by id. */
   readonly #sessions = new Map<string, Session>();
+  /** The links of a record that this node has led to its end, by ticket. They belong to no data any more. */
+  readonly #released = new Map<string, LinkReceipts>();
   #sweptUs = Number.NEGATIVE_INFINITY;
   /** As they were at the last sweep. */
   #tenure: object | null = null;
@@ -152,6 +154,11 @@ export class Receipts {
   #close(session: Session, args: Arguments): void {
     const { reply } = session;
     const ticket = latin1Of(args, 2);
+    const released = this.#released.get(ticket);
+    if (released !== undefined) {
+      this.#answer(session, idOf(ticket.slice(-2 * ID_BYTES)), released);
+      return;
+    }
     const { isReplica, isLoading } = this.#parts.availability;
     const era = this.#era;
     if (isReplica || isLoading || (era !== null && !this.#isServing)) {
@@ -162,12 +169,17 @@ export class Receipts {
     }
     if (era !== null) this.#awaitMembers(session);
     const id = ticket.startsWith(`${era}/`) ? idOf(ticket.slice(`${era}/`.length)) : '';
-    const former = this.#sessions.get(id);
     const link = this.table.links.get(id);
     if (link === undefined && args.count === 4 && !this.#answersFor(countAt(args, 3))) {
       reply.error('CLUSTERDOWN This node does not serve the slot');
       return;
     }
+    this.#answer(session, id, link);
+  }
+
+  #answer(session: Session, id: string, link: LinkReceipts | undefined): void {
+    const { reply } = session;
+    const former = this.#sessions.get(id);
     if (link === undefined || former === session) {
       reply.integer(0);
       return;
@@ -179,6 +191,21 @@ export class Receipts {
     for (const [number, bytes] of replies) {
       reply.integer(number);
       reply.bulk(bytes, 0, bytes.length);
+    }
+  }
+
+  /**
+   * The leader that turns the mode off sends the replies that it has held, so its receipts are as true as those replies. No link can
+   * write from now on, except one that is amid a command. A blocked command is refused when it wakes.
+   */
+  release(era: string): void {
+    const { ports, availability } = this.#parts;
+    this.#released.clear();
+    for (const [id, link] of availability.isBusy ? [] : this.table.links) {
+      const wait = this.#sessions.get(id)?.waitsFor;
+      if (wait && wait.kind !== 'keys') continue;
+      link.detachedUs = ports.clock.monotonicUs();
+      this.#released.set(`${era}/${hexOf(id)}`, link);
     }
   }
 
@@ -222,11 +249,14 @@ export class Receipts {
 
   /** To be called from a timer. Ends the links that have been without a connection for too long. */
   tick(): void {
-    if (this.table.links.size === 0) return;
+    if (this.table.links.size + this.#released.size === 0) return;
     const { ports, durableReplies, availability } = this.#parts;
     const nowUs = ports.clock.monotonicUs();
     if (nowUs - this.#sweptUs < SWEEP_INTERVAL_US) return;
     this.#sweptUs = nowUs;
+    for (const [ticket, link] of this.#released) {
+      if (isOver(link, nowUs)) this.#released.delete(ticket);
+    }
     if (this.#era === null && !availability.isLoading && !availability.isReplica) {
       this.table.replace([]);
     }
@@ -241,9 +271,8 @@ export class Receipts {
     for (const [id, link] of this.table.links) {
       const state = this.#sessions.get(id)?.receipts ?? null;
       link.detachedUs = state !== null ? null : hasServed ? (link.detachedUs ?? nowUs) : nowUs;
-      if (nowUs - (link.detachedUs ?? nowUs) > link.keepSeconds * 1_000_000) {
-        this.#send(this.#note.begin(NoteKind.end, id));
-      } else if (mayHaveNewMember) this.#announce(id, link);
+      if (isOver(link, nowUs)) this.#send(this.#note.begin(NoteKind.end, id));
+      else if (mayHaveNewMember) this.#announce(id, link);
     }
   }
 
@@ -263,6 +292,10 @@ export class Receipts {
       ['receipt_bytes', this.table.usedBytes + this.recorder.usedBytes],
     ];
   }
+}
+
+function isOver({ detachedUs, keepSeconds }: LinkReceipts, nowUs: number): boolean {
+  return nowUs - (detachedUs ?? nowUs) > keepSeconds * 1_000_000;
 }
 
 /** Of the commands that only may replicate, SCRIPT LOAD and PFCOUNT can run any number of times. */

@@ -370,6 +370,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
         break;
       case 'chosen': {
         const { record, previous } = effect;
+        if (record.phase === 'off') server.processor.dataset.releaseReceipts(record.shard);
         if (previous !== null) this.droppedCount += membersOnlyIn(previous, record).length;
         for (const line of wordChange(record, previous)) log.notice(`Durable writes: ${line}`);
         break;
