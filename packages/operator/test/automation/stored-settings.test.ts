@@ -40,6 +40,23 @@ function upgraded() {
 }
 
 describe('a cluster that is founded with a preset and a secret', () => {
+  it('keeps them while its nodes return without those files, one soon after the other', () => {
+    const site = protectedStore();
+    expect(site.call(1, 'ACL', 'SETUSER', 'shop', 'on', '>pw', '~*', '+@all')).toBe('OK');
+    site.servers.advance(500);
+    for (const node of ALL) {
+      const { files } = site.servers.nodes[node].disk;
+      site.kill(node);
+      site.servers.advance(300);
+      const lost = [...files.keys()].filter((path) => /nodes\.conf\.(?!bak)/.test(path));
+      expect(lost).toContain('/nodes.conf.flags');
+      for (const path of lost) files.delete(path);
+      launch(site, node);
+      site.servers.advance(2000);
+    }
+    expect(accepts(site, 'shop', 'pw')).toEqual(thrice(true));
+  });
+
   it('keeps users, functions and settings through restarts, and gives them to a blank node', () => {
     const site = protectedStore();
     expect(site.call(1, 'ACL', 'SETUSER', 'shop', 'on', '>pw', '~*', '+@all')).toBe('OK');

@@ -167,14 +167,9 @@ export class ClusterIdentity {
     const onOpened = (ip: string): void => {
       peer = ip;
     };
-    const [reply, nodes = null] = yield* askNode(
-      network,
-      node,
-      greeting(),
-      commands,
-      timeoutMs,
-      { onOpened },
-    );
+    const [reply, nodes = null] = yield* askNode(network, node, greeting(), commands, timeoutMs, {
+      onOpened,
+    });
     const view = viewOf(reply);
     const members = view.length === 0 ? null : readMemberList(nodes);
     // CLUSTER SLOTS omits failed nodes and those without slots, so in a small cluster it may have only new ids.

@@ -86,13 +86,18 @@ export class Exchange {
     for (const peer of this.#peers.values()) peer.nextAskMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Sends what is due. `members` are the ids of all other nodes of the cluster. */
-  tick(nowMs: number, members: readonly string[]): void {
+  /** Sends what is due. `members` are the ids of all other nodes of the cluster. One that is away may return without its files. */
+  tick(
+    nowMs: number,
+    members: readonly string[],
+    isReachable: (member: string) => boolean = () => true,
+  ): void {
     this.#peers = new Map(members.map((id) => [id, this.#peers.get(id) ?? new Peer()]));
     const running = this.#fetch;
     if (running !== null && nowMs - running.sentMs >= REPLY_MS_MAX) this.#abandonFetch(running);
     const refreshMs = Math.max(REFRESH_MS, REFRESH_MS_PER_MEMBER * members.length);
     for (const [member, peer] of this.#peers) {
+      if (!isReachable(member)) peer.knows = null;
       if (nowMs - peer.answeredMs >= refreshMs) {
         peer.knows = null;
         // Old deletions that were dropped at the last merge may have room now.

@@ -185,7 +185,7 @@ export class SyncedDefinitions implements SharedDefinitions {
     this.followMembership();
     this.#apply(nowMs);
     this.#save();
-    this.exchange.tick(nowMs, membership.members());
+    this.exchange.tick(nowMs, membership.members(), (member) => membership.isReachable(member));
     if (this.#held.length > 0) this.#release(nowMs);
   }
 
