@@ -13,7 +13,7 @@ import { AskError, askNode } from './ask-node.ts';
 import { callBatch, type Routing } from './call-slot.ts';
 import type { Greeting } from './greeting.ts';
 import { type Outcome, outcomesOf, type Receipts, type SentRequest } from './receipt-rule.ts';
-import type { BrokenLink, LostRequest } from './request-link.ts';
+import { type BrokenLink, type LostRequest, STALL_MS } from './request-link.ts';
 
 const STAR = 0x2a;
 const COLON = 0x3a;
@@ -32,6 +32,7 @@ interface BrokenLinkHost extends Routing {
 
 export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
   const { ticket, report } = link;
+  if (link.hasStalled) host.turn.defer(() => startTask(host.turn, excuseIfAlive(host, link)));
   const requests = link.refusesWrites ? link.requests.map(asRefused) : link.requests;
   const writers = new Set<object>();
   for (const { request, wasSent } of ticket === null ? [] : requests) {
@@ -53,6 +54,28 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
       resume(host, waiting, receipts, report),
     ),
   );
+}
+
+/** A node that answers at once was holding the replies, as a replaced primary does. No request has stopped it. */
+function* excuseIfAlive(host: BrokenLinkHost, { node, requests }: BrokenLink): Task<void> {
+  if ((yield* askOnce(host, node, ['PING'], STALL_MS)) !== 'PONG') return;
+  for (const { request } of requests) host.router.excuse(request, node);
+}
+
+/** Null if the node does not answer in time. */
+function* askOnce(
+  { network, accesses }: BrokenLinkHost,
+  node: NodeAddress,
+  command: readonly string[],
+  timeoutMs: number,
+): Task<Reply> {
+  try {
+    const greeting = accesses.plainGreeting(null);
+    return (yield* askNode(network, node, greeting, [command], timeoutMs, { strings: false }))[0];
+  } catch (error) {
+    if (error instanceof AskError) return null;
+    throw error;
+  }
 }
 
 function asRefused(lost: LostRequest): LostRequest {
@@ -112,18 +135,13 @@ function* askFor(
 }
 
 function* askFormerOwner(
-  { network, accesses }: BrokenLinkHost,
+  host: BrokenLinkHost,
   ticket: string,
   node: NodeAddress,
 ): Task<Receipts | null> {
-  const [greeting, close] = [accesses.plainGreeting(null), [RECEIPTS_COMMAND, 'CLOSE', ticket]];
-  try {
-    const replies = askNode(network, node, greeting, [close], FORMER_OWNER_MS, { strings: false });
-    return receiptsIn((yield* replies)[0]);
-  } catch (error) {
-    if (error instanceof AskError) return null;
-    throw error;
-  }
+  return receiptsIn(
+    yield* askOnce(host, node, [RECEIPTS_COMMAND, 'CLOSE', ticket], FORMER_OWNER_MS),
+  );
 }
 
 function receiptsIn(list: Reply): Receipts | null {

@@ -85,6 +85,7 @@ export class LinkPool {
       // A blocked command may be silent for ever, but the commands before it may not.
       const isStuck = link.isStarting && nowMs - link.activeMs > START_TIMEOUT_MS;
       if ((isStuck || (!isPrimary && isGone)) && link.waiting > 0) link.close();
+      else if (link.hasStalled(nowMs) && !link.isBlocked) link.holdBack();
     }
     for (const [node, links] of this.#free) {
       const kept = links.filter((link) => {

@@ -38,7 +38,7 @@ import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
 import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
 import { LinkScripts, runsScript } from './link-scripts.ts';
-import type { LostRequest, RequestLink } from './request-link.ts';
+import { type LostRequest, type RequestLink, STALL_MS } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
 
 const MINUS = 0x2d;
@@ -58,8 +58,6 @@ const MAYBE_REDIRECTED: Uint8Array = utf8Bytes(
 );
 /** How long a node has to close its side of a connection that was half-closed. */
 const HALF_CLOSED_MS_MAX = 1_000;
-/** A node that owes a reply and has been silent for this long has stalled. */
-const STALL_MS = 500;
 /** Longer requests and replies are passed on without a copy. */
 const COPIED_BYTES_MAX = 256 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
@@ -153,6 +151,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** The link has not opened, although its node has answered on a later one. No request was sent, so another link can take them all. */
   get isLostUnopened(): boolean {
     return !this.#isReady && this.excusedMs === this.activeMs;
+  }
+
+  /** Whether a command may be silent for ever. */
+  get isBlocked(): boolean {
+    return this.#requests.requests().some((request) => (request as PendingRequest).wait !== null);
   }
 
   /** Sends no further request until the node has sent something. */
@@ -538,7 +541,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#halfClosed?.timer.cancel();
     const requests = this.#requests;
     const { router, time } = this.#host;
-    const isToBlame = this.#isSide && requests.requestCount() === 1;
+    const isToBlame = this.#isSide && requests.requests().length === 1;
     const isExcused = this.excusedMs === this.activeMs;
     const hasStalled = this.hasStalled(time.monotonicMs()) && !isExcused;
     // A limit closes a connection at once. A node that has answered elsewhere meanwhile was holding the reply.
@@ -549,6 +552,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     if (!this.awaitsReceipts) this.#halfClosed?.onClosed();
     this.#host.linkBroke({
       node: this.node,
+      hasStalled,
       requests: lost,
       ticket,
       refusesWrites: this.#receipts.refusesWrites,

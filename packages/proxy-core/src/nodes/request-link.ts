@@ -1,6 +1,9 @@
 // Where requests go, and who hears of their replies.
 
-import type { NodeAddress, RoutedRequest } from '@slotmesh/router';
+import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
+
+/** A node that owes a reply and has been silent for this long has stalled. */
+export const STALL_MS = 500;
 
 /** A connection to a node, or something in its place. */
 export interface RequestLink {
@@ -22,7 +25,9 @@ export interface LostRequest {
 
 /** A connection that has ended with unanswered requests. */
 export interface BrokenLink {
-  readonly node: NodeAddress;
+  readonly node: ClusterNode;
+  /** The node was silent, and has not answered elsewhere. */
+  readonly hasStalled: boolean;
   /** In the order in which they were sent. */
   readonly requests: readonly LostRequest[];
   /** Null if the link had no receipts, or nobody waits for them. */

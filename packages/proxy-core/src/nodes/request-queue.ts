@@ -20,9 +20,11 @@ export class RequestQueue {
     return this.#ring[this.#first] as LinkEntry;
   }
 
-  /** Counts the entries that are requests of the router. */
-  requestCount(): number {
-    return this.#ring.filter((entry) => entry !== null && !(entry instanceof Uint8Array)).length;
+  /** The entries that are requests of the router, in any order. */
+  requests(): RoutedRequest[] {
+    return this.#ring.filter(
+      (entry): entry is RoutedRequest => entry !== null && !(entry instanceof Uint8Array),
+    );
   }
 
   push(request: LinkEntry): void {

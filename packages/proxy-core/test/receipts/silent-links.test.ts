@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { durableShard, holdReplies, repliesTo, sendLines } from '../support/durable-shard.ts';
+import { VirtualProxy } from '../support/virtual-proxy.ts';
 
 it('notices that the machine of a primary has restarted, although no connection was closed', () => {
   const scene = durableShard({ nodeTimeoutSeconds: 600 });
@@ -17,6 +18,49 @@ it('notices that the machine of a primary has restarted, although no connection 
   for (const node of cluster.nodes) node.start();
   cluster.advance(15_000);
   expect(client.received).toEqual([2]);
+});
+
+it('notices that restart on the connection of a WATCH too', () => {
+  const scene = new VirtualProxy({}, { primaries: 1, replicas: 0 });
+  const { cluster } = scene;
+  const [node] = cluster.nodes;
+  const client = scene.connect();
+  expect(client.call('WATCH', 'a')).toBe('OK');
+  node.pause();
+  sendLines(scene, client, ['WATCH {a}b']);
+  const processEnded = cluster.network.processEnded.bind(cluster.network);
+  cluster.network.processEnded = (process, host) => processEnded(process, host, false);
+  node.kill();
+  cluster.advance(2000);
+  node.start();
+  cluster.advance(15_000);
+  expect(client.received).toEqual(['OK']);
+});
+
+it('does not blame a read for two replaced primaries that answer as soon as its link has broken', () => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const { network } = cluster;
+  const reader = scene.connect();
+  reader.call('RPUSH', 'list', 'a');
+  const send = network.send.bind(network);
+  const cut = [];
+  network.send = (to, item) => {
+    const isRead = item.kind === 'data' && Buffer.from(item.bytes).includes('LRANGE');
+    const isNext = cut.length < 2 && to.localAddress === cluster.nodes[cut.length].address;
+    return isRead && isNext ? cut.push(to) : send(to, item);
+  };
+  // Both silences end before a regular check has seen them.
+  cluster.advance(1000 - (cluster.time.nowMs % 1000));
+  sendLines(scene, reader, ['LRANGE list 0 -1']);
+  for (const node of [0, 1]) {
+    cluster.time.advanceUntil(() => cut.length > node, 5000);
+    cluster.advance(550);
+    expect(cluster.call(node + 1, 'CLUSTER', 'FAILOVER', 'TAKEOVER')).toBe('OK');
+    cluster.advance(150);
+    network.break(cut[node], [cut[node], cut[node].peer]);
+  }
+  expect(reader.next()).toEqual(['a']);
 });
 
 it('keeps the numbers of receipts while it writes empty lines', () => {

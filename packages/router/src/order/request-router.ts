@@ -306,6 +306,13 @@ export class RequestRouter {
     pending.clearedCount++;
   }
 
+  /** The node has turned out to be alive, so its silence does not count against the request. @internal */
+  excuse(request: RoutedRequest, node: ClusterNode): void {
+    const pending = request as PendingRequest;
+    pending.silentNodes = pending.silentNodes.filter((one) => !one.isSameAs(node));
+    pending.isBound &&= mayHaveStoppedNode('slow', pending.silentNodes.length);
+  }
+
   #lose(nowMs: number, pending: PendingRequest, wasSent: boolean, hasStalled: boolean): void {
     const { lane, isRead, command, isCleared } = pending;
     pending.isCleared = false;
