@@ -137,6 +137,12 @@ export function isLoading({ report, silence }: SurveyedNode): boolean {
   return report?.info.get('loading') === '1' || silence.startsWith('LOADING');
 }
 
+/** A node learns nothing while it loads, so it still claims the slots that its successor has taken. */
+export function isReplaced(node: SurveyedNode, live: readonly LiveNode[]): boolean {
+  if (!isLoading(node) || node.slots.count === 0) return false;
+  return live.some((other) => !isLoading(other) && other.slots.intersects(node.slots));
+}
+
 /** Whether the node has a part of the data of `slotmesh import`, and refuses clients until its cut-over. */
 export function isImporting({ report }: SurveyedNode): boolean {
   return report?.info.get('import_active') === '1';

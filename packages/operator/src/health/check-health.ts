@@ -11,6 +11,7 @@ import { lostSlotsOf, shardsOf } from '../admin/shards.ts';
 import {
   isLive,
   isLoading,
+  isReplaced,
   type LiveNode,
   ownersOf,
   replicasOf,
@@ -106,12 +107,6 @@ function clusterDown(live: readonly LiveNode[]): Finding[] {
       advice: ADVICE.clusterDown,
     },
   ];
-}
-
-/** A node learns nothing while it loads, so it still claims the slots that its successor has taken. */
-function isReplaced(node: LiveNode, live: readonly LiveNode[]): boolean {
-  if (!isLoading(node) || node.slots.count === 0) return false;
-  return live.some((other) => !isLoading(other) && other.slots.intersects(node.slots));
 }
 
 function loadingPrimary(node: LiveNode, live: readonly LiveNode[]): Finding[] {

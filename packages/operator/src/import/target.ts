@@ -8,7 +8,7 @@ import {
   type ImportRecord,
   parseImportRecord,
 } from '@slotmesh/slot-migration/internal';
-import { isLoading, type SurveyedNode } from '../admin/survey.ts';
+import { isLive, isLoading, isReplaced, ownersOf, type SurveyedNode } from '../admin/survey.ts';
 import type { Server } from './connection.ts';
 import { all, Disruption, ImportError } from './errors.ts';
 import type { ImportAccess } from './ports.ts';
@@ -108,7 +108,8 @@ export class LostRecord extends ImportError {}
 
 /** The primaries that have slots. @throws Disruption unless they answer, and have each slot once */
 export function ownersOfAll(nodes: readonly SurveyedNode[], subject: string): SurveyedNode[] {
-  const owners = nodes.filter(({ primary, slots }) => primary === null && slots.count > 0);
+  const live = nodes.filter(isLive);
+  const owners = ownersOf(nodes).filter((node) => !isReplaced(node, live));
   const silent = owners.find(({ report }) => report === null);
   if (silent !== undefined) throw new Disruption(`${silent.name}: ${silent.silence}`);
   const union = owners.reduce((sum, { slots }) => sum.union(slots), SlotSet.EMPTY);

@@ -220,6 +220,23 @@ describe('a whole rewind', () => {
     },
   );
 
+  it('works while a former primary loads its files, and still claims its slots', () => {
+    const { site, time, right } = filled();
+    flush(site);
+    const [former] = primaries(site);
+    site.kill(former);
+    slowLoads(site, { [former]: Infinity });
+    launch(site, former);
+    site.seed = (former + 1) % 3;
+    const others = range(3).filter((node) => node !== former);
+    const serves = (node: number) => site.call(node, 'SET', 'later', '1') === 'OK';
+    until(site, () => others.some(serves));
+    rewind(site, { until: time });
+    expect(site.call(former, 'CLUSTER', 'NODES')).toMatch(/myself,master.* 0-16383/);
+    const found = others.map((node) => site.call(node, 'DEBUG', 'DIGEST'));
+    expect(found).toEqual(right.slice(1));
+  });
+
   it('refuses a time that no node has, and names those that they have', () => {
     const { site, time } = filled();
     flush(site);

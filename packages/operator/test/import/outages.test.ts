@@ -20,8 +20,7 @@ function threeClusters(): Site {
 }
 
 /** Imports and cuts over. Returns the notes of the tool. */
-function runImport(tool: ToolProcess, from = SOURCE): string[] {
-  const notes: string[] = [];
+function runImport(tool: ToolProcess, from = SOURCE, notes: string[] = []): string[] {
   const job = new Import(
     { name: 'import', from: tool.accessTo(from), cutsOver: true, aborts: false, stopMsMax: 5000 },
     {
@@ -182,4 +181,18 @@ describe('a server that gets its address back', () => {
     giveBack();
     expect(site.call(0, 'INFO')).toContain(`run_id:${find()[0].runId}`);
   });
+});
+
+it('names the fence after a cut-over that has failed, also if the source was fenced before', () => {
+  const site = threeClusters();
+  const tool = new ToolProcess(site);
+  site.call(SOURCE, 'CONFIG', 'SET', 'min-replicas-to-write', '1000000');
+  let marks = 0;
+  tool.onSent = ([, , step]) => {
+    // The second mark follows the fence.
+    if (step === 'STATE' && ++marks === 2) site.kill(TARGET);
+  };
+  const notes: string[] = [];
+  expect(() => runImport(tool, SOURCE, notes)).toThrow('no progress');
+  expect(notes.join()).toContain('may still be fenced');
 });

@@ -155,7 +155,8 @@ export class CutOver {
       return { shards, marks, stoppedAtMs, uncompared: verifier.uncompared };
     } catch (error) {
       timer?.cancel();
-      if (!keepsFence) yield* fence.lift();
+      if (keepsFence) fence.remind();
+      else yield* fence.lift();
       if (isPassing(error) && ++this.#liftedFences === FENCES_MAX) {
         const problem = `${FENCES_MAX} cut-overs were given up, the last because of this: ${error.message}`;
         throw new ImportError('TIMED_OUT', problem);
