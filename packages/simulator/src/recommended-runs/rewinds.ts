@@ -104,16 +104,27 @@ function differenceTo({ pods }: Scene, images: Images): Verdict {
   });
 }
 
-/** One node of the first shard crashes or loses its disk, and returns. */
-function strike(scene: Scene, dice: Dice, node: SimulatedNode): void {
+/** The nodes of the first shard whose files still reach back to the beginning of the incident. */
+type Holders = Set<SimulatedNode>;
+
+/** One node of the first shard crashes or loses its disk, and returns. The last history of the shard stays, or no rewind could work. */
+export function strike(scene: Scene, dice: Dice, node: SimulatedNode, holders: Holders): void {
   if (!node.isUp) return;
-  if (dice.chance(0.3)) scene.pods.wipe(node);
-  else node.stop(dice.pick(['killed', 'powerLost'] as const), dice);
+  if (dice.chance(0.3) && [...holders].some((other) => other !== node)) {
+    holders.delete(node);
+    scene.pods.wipe(node);
+  } else node.stop(dice.pick(['killed', 'powerLost'] as const), dice);
   scene.world.after(Math.ceil(dice.logarithmic(100, 6000)), () => node.isUp || node.start());
 }
 
 /** Runs the tool until it succeeds. Its first run may be killed, or meet a crash. */
-function* goTo(scene: Scene, dice: Dice, atMs: number, before: Images): Story<number | undefined> {
+function* goTo(
+  scene: Scene,
+  dice: Dice,
+  holders: Holders,
+  atMs: number,
+  before: Images,
+): Story<number | undefined> {
   const { world, shard } = scene;
   let ambush = dice.chance(0.75) ? dice.pick(STEPS) : null;
   for (let attempt = 1; ; attempt++) {
@@ -126,7 +137,8 @@ function* goTo(scene: Scene, dice: Dice, atMs: number, before: Images): Story<nu
         ambush = null;
         world.after(Math.floor(dice.exponential(10)), () => {
           if (dice.chance(0.6)) tool.kill();
-          if (dice.chance(0.6)) strike(scene, dice, dice.chance(0.7) ? shard[0] : dice.pick(shard));
+          if (dice.chance(0.6))
+            strike(scene, dice, dice.chance(0.7) ? shard[0] : dice.pick(shard), holders);
         });
       },
     );
@@ -169,6 +181,7 @@ function* goTo(scene: Scene, dice: Dice, atMs: number, before: Images): Story<nu
 /** S12 for the whole store, which has no clients meanwhile. It ends with the data that it has begun with. */
 export function* rewindAll(scene: Scene, dice: Dice): Story {
   const right = imagesOf(scene);
+  const holders = new Set(scene.shard);
   const atMs = yield* markTime(scene);
   const key = (name: string): string => `${APPLICATION_PREFIX}${name}{${tagOf(scene.slots[0])}}`;
   yield* scene.insist(
@@ -181,16 +194,16 @@ export function* rewindAll(scene: Scene, dice: Dice): Story {
   );
   if (dice.chance(0.5)) for (const node of scene.shard) node.send([['BGREWRITEAOF']]);
   yield dice.logarithmic(10, 2000);
-  if (dice.chance(0.5)) strike(scene, dice, scene.shard[0]);
+  if (dice.chance(0.5)) strike(scene, dice, scene.shard[0], holders);
   yield 100;
   yield scene.rest('S12');
   const wrong = imagesOf(scene);
-  const undoMs = yield* goTo(scene, dice, atMs, wrong);
+  const undoMs = yield* goTo(scene, dice, holders, atMs, wrong);
   demand('S12', differenceTo(scene, right));
   if (undoMs === undefined || dice.chance(0.6)) return;
-  const redoMs = yield* goTo(scene, dice, undoMs, right);
+  const redoMs = yield* goTo(scene, dice, holders, undoMs, right);
   demand('S12', differenceTo(scene, wrong));
-  yield* goTo(scene, dice, redoMs ?? atMs, wrong);
+  yield* goTo(scene, dice, holders, redoMs ?? atMs, wrong);
   demand('S12', differenceTo(scene, right));
   countUp(scene.outcomes, 'undone rewinds');
 }
