@@ -41,16 +41,18 @@ export class Target {
     this.#survey = new ClusterSurvey(access);
   }
 
-  /** Also those without slots. */
-  nodes(): Task<SurveyedNode[]> {
-    return this.#survey.nodes();
+  /** Also those without slots. One that is loading counts as silent: its INFO lacks keys and the record, and it refuses commands. */
+  *nodes(): Task<SurveyedNode[]> {
+    const silence = 'LOADING its data';
+    return (yield* this.#survey.nodes()).map((node) =>
+      isLoading(node) ? { ...node, report: null, silence } : node,
+    );
   }
 
-  /** @throws Disruption unless each slot has one primary that answers and has loaded its data. Until then its INFO lacks keys and the record */
+  /** @throws Disruption unless each slot has one primary that answers */
   *shards(): Task<Shard[]> {
-    const nodes = yield* this.#survey.nodes();
+    const nodes = yield* this.nodes();
     return ownersOfAll(nodes, 'the cluster').map((node) => {
-      if (isLoading(node)) throw new Disruption(`${node.name} is loading its data`);
       const { info } = node.report!;
       return {
         ...serverOf(node),

@@ -237,6 +237,18 @@ describe('a whole rewind', () => {
     expect(found).toEqual(right.slice(1));
   });
 
+  it('works while a replica loads its files', () => {
+    const { site, time, expectKeys } = filled();
+    flush(site);
+    site.kill(2);
+    slowLoads(site, { 2: Infinity });
+    launch(site, 2);
+    site.servers.advance(5000);
+    expect(primaries(site)).toEqual([0]);
+    rewind(site, { until: time });
+    expectKeys();
+  });
+
   it('refuses a time that no node has, and names those that they have', () => {
     const { site, time } = filled();
     flush(site);
