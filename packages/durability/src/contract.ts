@@ -170,6 +170,8 @@ export interface ElectionFacts {
   mayStand(): boolean;
   /** Whether this replica has started so recently that its primary may have resigned for want of it. @internal */
   hasJustStarted?(): boolean;
+  /** Whether this primary serves nothing, because a replica has a better copy. @internal */
+  hasSteppedDown?(): boolean;
   /** Whether this node cannot write one of its files, or has waited too long for one. */
   isDiskFailing(): boolean;
   /** Positive if another node of this shard has a better copy than this one, negative for a worse one. Default, and null: the offsets decide. @internal */

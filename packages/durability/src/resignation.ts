@@ -39,32 +39,36 @@ export class Resignation {
   tick(state: PrimaryState, elapsedMs: number): void {
     const { electionFacts, options, registers } = this.#context;
     const isOn = state.record.phase === 'on';
-    const patienceMs = isOn ? this.#patienceMs(state) : null;
+    const isAside = electionFacts.hasSteppedDown?.() ?? false;
+    const patienceMs = isOn ? this.#patienceMs(state, isAside) : null;
     this.#diskMs = isOn && electionFacts.isDiskFailing() ? this.#diskMs + elapsedMs : 0;
     // A new leader does not blame the keepers for its own saves. If those hang, its disk is failing.
     const { shard } = state.record;
     const isSaving = !this.hasServed && registers.saved.get(shard) !== registers.all.get(shard);
     this.#stalledMs = patienceMs === null ? 0 : this.#stalledMs + (isSaving ? 0 : elapsedMs);
-    const isStuck = state.isDown && patienceMs !== null && this.#stalledMs >= patienceMs;
+    const isStuck =
+      (state.isDown || isAside) && patienceMs !== null && this.#stalledMs >= patienceMs;
     this.isDue = isStuck || this.#diskMs > options.memberTimeoutMs;
   }
 
   /** Slow work is no failure. A successor would have to wait for the same load, begin the synchronization again, or undo the rollback. */
-  #isWorkUnderWay(record: ShardRecord, { cause }: Stall): boolean {
+  #isWorkUnderWay(record: ShardRecord, stall: Stall | null): boolean {
     const { facts } = this.#context;
     if (facts.isRolledBack?.()) return true;
-    if (cause === 'min-replicas' && facts.isReplicaCatchingUp?.()) return true;
+    if (stall?.cause === 'min-replicas' && facts.isReplicaCatchingUp?.()) return true;
     return [...keepersOf(record), ...facts.replicas()].some((node) => facts.isLoading?.(node));
   }
 
   /** For how long this primary bears its stall; null if a successor would do no better. */
-  #patienceMs({ record, stall }: PrimaryState): number | null {
+  #patienceMs({ record, stall }: PrimaryState, isAside: boolean): number | null {
     const { facts, options } = this.#context;
     if (stall?.cause === 'not-member') return 0;
-    if (stall?.cause !== 'keepers' && stall?.cause !== 'min-replicas') return null;
+    if (!isAside && stall?.cause !== 'keepers' && stall?.cause !== 'min-replicas') return null;
     if (this.#isWorkUnderWay(record, stall)) return null;
+    // The better copy stands in the cluster's election first. It may lack the links for that, and have those to the keepers.
+    if (isAside) return FIRST_WAIT_FACTOR * options.downAfterMs;
     const running = new Set([facts.self().node, ...facts.reachableNodes()]);
-    if (stall.cause === 'keepers' || !hasQuorum(record, (node) => running.has(node))) {
+    if (stall?.cause === 'keepers' || !hasQuorum(record, (node) => running.has(node))) {
       return this.hasServed ? 0 : FIRST_WAIT_FACTOR * options.downAfterMs;
     }
     // Enough replicas may run to serve without this node, and be unable to replicate from it. Those that it cannot reach may run too.

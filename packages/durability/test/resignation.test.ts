@@ -25,6 +25,19 @@ it('waits longer for the keepers if it has never served', () => {
   expect([resigns(a, patienceMs - 100), resigns(a, 500)]).toEqual([false, true]);
 });
 
+it.each([
+  [false, true],
+  [true, false],
+])(
+  'resigns if no better copy has won long after it stepped down; one loads: %s',
+  (loads, isDue) => {
+    const a = leader({ facts: { isLoading: () => loads } });
+    a.electionFacts.hasSteppedDown = () => true;
+    const patienceMs = FIRST_WAIT_FACTOR * downAfterMs;
+    expect([resigns(a, patienceMs - 100), resigns(a, 500)]).toEqual([false, isDue]);
+  },
+);
+
 it('resigns at once if it is no member', () => {
   const a = new Driver('a', { records: [recordOf({ leader: 'b', members: 'bc' })] });
   expect(resigns(a, 100)).toBe(true);

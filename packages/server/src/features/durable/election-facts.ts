@@ -103,6 +103,10 @@ export class ServerElectionFacts implements ElectionFacts {
     return this.#startedMs === null || server.clocks.clusterNow() - this.#startedMs < START_MS;
   }
 
+  hasSteppedDown(): boolean {
+    return this.#parts.cluster.core.hasSteppedDown;
+  }
+
   isDiskFailing(): boolean {
     return this.#disk.isFailing;
   }
