@@ -69,7 +69,7 @@ export const IMPORT: readonly Mutant[] = [
     'A cut-over that fails leaves the source fenced, without a word.',
     {
       file: `${TOOL}/live/cut-over.ts`,
-      find: 'if (!keepsFence) yield* fence.lift();',
+      find: 'else yield* fence.lift();',
       replace: '',
     },
     [runs('tool-stop'), ['I5'], 10],
