@@ -3,6 +3,7 @@
 
 import { CROWDING } from '@slotmesh/topology/internal';
 import { replicate } from '../admin/create.ts';
+import { recordOf } from '../admin/durable-state.ts';
 import { promotion } from '../admin/failover.ts';
 import { crowdingBeside } from '../admin/places.ts';
 import { harmOfLeaving, harmOfPromotion } from '../admin/service-guards.ts';
@@ -10,10 +11,14 @@ import type { LiveNode } from '../admin/survey.ts';
 import { release } from './healing.ts';
 import { cheapest, type Rule } from './situation.ts';
 
-/** A shard with too many replicas gives up the one that is worst placed. */
+/** A shard with too many replicas gives up the one that is worst placed. Of equal ones a keeper stays, or it would have to be replaced. */
 export const releaseSurplus: Rule = (situation) => {
   const surplus = situation.free.filter((node) => situation.isPlaced(node));
-  const worst = cheapest(surplus, (node) => -situation.crowdingOf(node));
+  const keepers = new Set(situation.owners.flatMap((primary) => recordOf(primary)?.keepers ?? []));
+  const worst = cheapest(
+    surplus,
+    (node) => Number(keepers.has(node.id)) - 2 * situation.crowdingOf(node),
+  );
   return worst === undefined ? [] : [release(worst, situation.live)];
 };
 

@@ -57,6 +57,8 @@ describe('healing', () => {
     site.start(2);
     until(site, () => range(4).some((node) => field(site, node, 'join_state') === 'spare'));
     expect(shape(site)).toEqual(['3x164', '1x0']);
+    // The keepers have stayed.
+    expect(field(site, 2, 'join_state')).toBe('spare');
     expectKeys();
   });
 
