@@ -35,6 +35,7 @@ import {
   chosenRecords,
   clientsRecord,
   holderOf,
+  lacksKeepers,
   lossOf,
   lostKeeper,
   machineOf,
@@ -377,7 +378,7 @@ export class DurableRun {
   #outsider(): Verdict {
     const node = this.#world.nodes.find((one) => {
       const { role, proposal, record } = machineOf(one);
-      const isShort = record && record.keepers.length < Math.min(3, record.members.length);
+      const isShort = record && lacksKeepers(record, one.topology.size);
       const isChanging = proposal || isShort || record?.formerKeepers.length;
       return role === 'outsider' || role === 'candidate' || isChanging;
     });

@@ -117,6 +117,14 @@ export function clientsRecord(world: Nodes, firstCount: number, slot: number): S
   return records.find(isKnown) ?? records.at(0) ?? null;
 }
 
+/** Any node can be a keeper, and two keepers cannot lose one. */
+export function lacksKeepers(
+  { keepers }: Pick<ShardRecord, 'keepers'>,
+  nodeCount: number,
+): boolean {
+  return keepers.length < Math.min(3, nodeCount);
+}
+
 /** Says so if a keeper of the slot's shard has left the cluster, and another node has yet to take its place. */
 export function lostKeeper(world: Nodes, slot: number): string | null {
   const { keepers = [], formerKeepers = [] } = chosenRecord(world, slot) ?? {};
