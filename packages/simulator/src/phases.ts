@@ -240,6 +240,9 @@ export class Phases {
 
   *rest(): Story {
     const { world } = this;
+    const lateMs =
+      Math.max(...world.nodes.map(({ clock }) => clock.lateUntilMs ?? 0)) - world.nowMs;
+    if (lateMs > 0) yield lateMs;
     this.enter('resting');
     this.#monitor.atRest();
     world.after(restMs(world.options) / 2, () => publishEverywhere(world));

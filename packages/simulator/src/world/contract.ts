@@ -92,6 +92,8 @@ export interface NodeClock {
   wallOffsetMs: number;
   /** How late timers are, ms. Called for each timer; null = they are in time. */
   lateMs: (() => number) | null;
+  /** The virtual time until which a timer may still be overdue, also after the fault has ended. */
+  lateUntilMs?: number;
 }
 
 /** An address, a disk and a clock, and the process that runs there most of the time. */

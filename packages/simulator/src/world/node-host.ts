@@ -56,7 +56,10 @@ export class NodeProcess extends VirtualProcess {
   }
 
   override after(delayMs: number, task: () => void): Timer {
-    return super.after(delayMs + (this.node.clock.lateMs?.() ?? 0), task);
+    const { clock } = this.node;
+    const lateMs = clock.lateMs?.() ?? 0;
+    if (lateMs > 0) clock.lateUntilMs = Math.max(clock.lateUntilMs ?? 0, this.time.nowMs + lateMs);
+    return super.after(delayMs + lateMs, task);
   }
 }
 

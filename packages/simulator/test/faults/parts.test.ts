@@ -13,6 +13,7 @@ import { forgedMessage } from '../../src/faults/forgery.ts';
 import { startFromFiles } from '../../src/forming.ts';
 import { optionsOf, stream } from '../../src/index.ts';
 import { disagreement } from '../../src/liveness/quiescence.ts';
+import { Phases } from '../../src/phases.ts';
 import { ClusterWorld } from '../../src/world/cluster-world.ts';
 import type { SimNode, World } from '../../src/world/contract.ts';
 
@@ -143,6 +144,11 @@ test('timers are as late as they are told to be', () => {
   world.run(200);
   // No tick at all; what is left are the ends of its attempts to connect.
   expect(during(4000)).toBeLessThan(usual);
+  // The cluster is not at rest before that timer has fired.
+  a.clock.lateMs = null;
+  const phases = new Phases(world, { atRest: () => undefined });
+  expect(phases.rest().next().value).toBeGreaterThan(5000);
+  expect(phases.phase).toBe('forming');
 });
 
 describe('forged messages', () => {
