@@ -93,6 +93,11 @@ export class Dataset implements ElementExpiry {
     this.#server.receipts.release(era);
   }
 
+  /** A replica continues without a snapshot. @internal */
+  repeatReceiptLinks(): void {
+    this.#server.receipts.replicaContinued();
+  }
+
   readSettings(): void {
     const { keyspace, settings } = this.#server;
     const keepsKeys = settings.memory.keepsKeys || this.#server.importState.isActive;

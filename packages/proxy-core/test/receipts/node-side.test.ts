@@ -89,6 +89,23 @@ it('a member that has skipped a part of the stream learns a link without a conne
   expect([leaderOf(scene), close(scene, ticket)]).toEqual([1, [0]]);
 });
 
+it('a replica that has skipped a part of the stream knows a link as soon as it is a member', () => {
+  const scene = durableShard({}, { 'repl-backlog-size': '16kb' });
+  const { cluster } = scene;
+  cluster.nodes[1].kill();
+  cluster.advance(5000);
+  linkTo(scene, 0, '60');
+  for (let i = 0; i < 20; i++) cluster.call(0, 'PUBLISH', 'other', new Uint8Array(50_000));
+  cluster.advance(1300);
+  const fullSyncs = infoNumber(scene, 0, 'sync_full');
+  cluster.nodes[1].start();
+  const members = () => cluster.nodes[0].server.cluster.durable.machine.record.members;
+  expect(members()).toHaveLength(2);
+  cluster.time.advanceUntil(() => members().length === 3, 10_000);
+  expect(cluster.nodes[1].server.processor.dataset.receipts.links.size).toBe(1);
+  expect(infoNumber(scene, 0, 'sync_full')).toBe(fullSyncs);
+});
+
 it('a peer that never acknowledges takes bounded memory, and its oldest writes are in doubt', () => {
   const scene = durableShard({}, { appendonly: 'no' });
   const { link, ticket } = linkTo(scene, 0);

@@ -318,6 +318,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     if (kind === 'replicaOnline' || kind === 'partialSyncGranted') {
       this.#processor.moves.openSlots.sendAll();
     } else if (kind === 'partialSyncAccepted') this.#processor.moves.openSlots.closeAll();
+    if (kind === 'partialSyncGranted') this.#processor.dataset.repeatReceiptLinks();
     this.#updateMessages(kind);
     if (notice.kind === 'linkDropped' && notice.why === 'retryLater') {
       this.#primaryHistoryId = historyInRefusal(notice.reply);

@@ -276,6 +276,12 @@ export class Receipts {
     }
   }
 
+  /** A replica continues, and may have skipped notes. It must know the links before it becomes a member, which can be before the next sweep. */
+  replicaContinued(): void {
+    if (!this.#mayNote) return;
+    for (const [id, link] of this.table.links) this.#announce(id, link);
+  }
+
   /** A member that has just been upgraded, or has skipped a part of the stream, lacks the link's notes. */
   #announce(id: string, { doubtUpTo, notes, keepSeconds }: LinkReceipts): void {
     const session = this.#sessions.get(id);
