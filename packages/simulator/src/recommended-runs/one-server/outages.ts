@@ -2,6 +2,7 @@
 // so the proxy's own view decides nothing.
 
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import type { ShardRecord } from '@slotmesh/durability';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Line } from '../../applications/line.ts';
 import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
@@ -10,7 +11,6 @@ import { isLive } from '../../operators/operator.ts';
 import type { Timers } from '../../story.ts';
 import type { Observer, SimNode } from '../../world/contract.ts';
 import { APPLICATION_PREFIX, tagOf } from '../../world/keys.ts';
-import type { SimulatedNode } from '../../world/simulated-node.ts';
 import type { Scene } from '../scene.ts';
 import { hasDeadLinks } from './link-faults.ts';
 
@@ -37,7 +37,8 @@ interface Shard {
   steadyMs: number;
   /** When it last had been away for about {@link RETRY_MS}, or had no data. */
   outageMs: number;
-  term: number;
+  /** The last one that was chosen. */
+  record: ShardRecord | null;
   /** When each term has begun. */
   readonly termsMs: number[];
   emptyStarts: number;
@@ -45,12 +46,16 @@ interface Shard {
   isNew: boolean;
 }
 
+/** A cache has started empty if none of its members had the former data. The number of its keys shows nothing, because it evicts. */
+export function startsEmpty(former: ShardRecord | null, record: ShardRecord): boolean {
+  if (record.term === 1 || (former !== null && former.lineage !== record.lineage)) return false;
+  return !record.members.some(({ dataId }) => former?.members.some((one) => one.dataId === dataId));
+}
+
 export class Outages implements Observer {
   readonly #scene: Scene;
   /** By the slot that clients use. */
   readonly #shards = new Map<number, Shard>();
-  /** Whether each node had keys at its last proposal. */
-  readonly #hadKeys = new Map<SimNode, boolean>();
   #hasServed = false;
   #wasFounded = false;
   #isClientLeaving = false;
@@ -64,7 +69,7 @@ export class Outages implements Observer {
         ...{ servingSinceMs: null, isProbeAnswered: false, steadyMs: 0 },
         ...{
           outageMs: Number.NEGATIVE_INFINITY,
-          term: 0,
+          record: null,
           termsMs: [],
           emptyStarts: 0,
           isNew: false,
@@ -84,22 +89,17 @@ export class Outages implements Observer {
     }
   }
 
-  /** A cache has started empty if the leader of a new term had no key at its proposal. Writes run before the term is chosen. */
   noted(what: string, _detail: string, leader: SimNode | null): void {
     const { world } = this.#scene;
-    if (leader === null || (what !== 'proposes' && what !== 'chosen')) return;
-    const hasKeys = (leader as SimulatedNode).server.keyspace.databases[0].size > 0;
-    if (what === 'proposes') {
-      this.#hadKeys.set(leader, hasKeys);
-      return;
-    }
+    if (leader === null || what !== 'chosen') return;
     const { record } = machineOf(leader);
-    const isEmpty = !hasKeys || this.#hadKeys.get(leader) === false;
     for (const [slot, shard] of this.#shards) {
-      if (!record?.slots.has(slot) || record.term === shard.term) continue;
-      shard.term = record.term;
+      if (!record?.slots.has(slot)) continue;
+      const former = shard.record;
+      shard.record = record;
+      if (record.term === former?.term) continue;
       shard.termsMs.push(world.nowMs);
-      if (!world.options.cache || !isEmpty || record.term === 1) continue;
+      if (!world.options.cache || !startsEmpty(former, record)) continue;
       shard.emptyStarts++;
       shard.isNew = true;
       shard.servingSinceMs = null;
