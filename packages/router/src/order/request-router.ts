@@ -306,9 +306,10 @@ export class RequestRouter {
     pending.clearedCount++;
   }
 
-  /** The node has turned out to be alive, so its silence does not count against the request. @internal */
+  /** The node has turned out to be alive, so its silence does not count against a read. @internal */
   excuse(request: RoutedRequest, node: ClusterNode): void {
     const pending = request as PendingRequest;
+    if (!pending.isRead) return;
     pending.silentNodes = pending.silentNodes.filter((one) => !one.isSameAs(node));
     pending.isBound &&= mayHaveStoppedNode('slow', pending.silentNodes.length);
   }
