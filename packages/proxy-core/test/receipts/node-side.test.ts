@@ -106,6 +106,23 @@ it('a replica that has skipped a part of the stream knows a link as soon as it i
   expect(infoNumber(scene, 0, 'sync_full')).toBe(fullSyncs);
 });
 
+it('a replica that has restarted gets the receipts of messages again, in their order', () => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const { link, ticket } = linkTo(scene, 0, '60');
+  link.call('PUBLISH', 'news', 'before');
+  // The file of the replica then ends after that message.
+  cluster.call(0, 'INCR', 'n');
+  cluster.nodes[1].kill();
+  link.call('PUBLISH', 'news', 'meanwhile');
+  heal(scene);
+  const notesAt = (node) => cluster.nodes[node].server.processor.dataset.receipts.snapshot();
+  expect([notesAt(1), notesAt(2)]).toEqual([notesAt(0), notesAt(0)]);
+  expect(cluster.call(1, 'CLUSTER', 'FAILOVER')).toBe('OK');
+  heal(scene);
+  expect([leaderOf(scene), close(scene, ticket)]).toEqual([1, [0, 1, ':0\r\n', 2, ':0\r\n']]);
+});
+
 it('a peer that never acknowledges takes bounded memory, and its oldest writes are in doubt', () => {
   const scene = durableShard({}, { appendonly: 'no' });
   const { link, ticket } = linkTo(scene, 0);

@@ -65,6 +65,14 @@ export class NoteWriter implements Arguments {
     this.ends[1] += end - start;
   }
 
+  /** Makes the note of a link from its whole message. */
+  repeat(id: string, message: Uint8Array): this {
+    this.begin(message[RECEIPT_NOTE_HEAD.length], id).#reserve(message.length);
+    this.buffer.set(message, this.starts[1]);
+    this.ends[1] = this.starts[1] + message.length;
+    return this;
+  }
+
   /** A copy of the message. */
   message(): Uint8Array {
     return this.buffer.slice(this.starts[1], this.ends[1]);

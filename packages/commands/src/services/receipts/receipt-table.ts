@@ -53,7 +53,10 @@ export class ReceiptTable {
       const before = notes.usedBytes;
       notes.dropUpTo(number - reader.number());
       link.doubtUpTo = Math.max(link.doubtUpTo, reader.number());
-      notes.push(number, bytes, start, end);
+      const isRepeated =
+        kind === NoteKind.message && notes.length > 0 && number <= notes.numberAt(notes.length - 1);
+      if (isRepeated) insert(notes, number, bytes.subarray(start, end));
+      else notes.push(number, bytes, start, end);
       this.usedBytes += notes.usedBytes - before;
       if (notes.usedBytes > LINK_BYTES_MAX) this.#shorten(link, LINK_BYTES_MAX);
       if (this.usedBytes > TABLE_BYTES_MAX) this.#makeRoom();
@@ -114,6 +117,17 @@ export class ReceiptTable {
     return replies;
   }
 
+  /** Copies of the notes that only memory has. A note of a write has the replies of the messages before it. */
+  messageNotesOf({ notes }: LinkReceipts): Uint8Array[] {
+    const messages: Uint8Array[] = [];
+    for (let i = notes.length - 1; i >= 0; i--) {
+      this.#readHead(notes, i);
+      if (this.#reader.kind !== NoteKind.message) break;
+      messages.push(notes.bytes.slice(notes.startAt(i), notes.endAt(i)));
+    }
+    return messages.reverse();
+  }
+
   /** Leaves the reader before the replies of a note. Returns the offset that the note names. */
   #readHead(notes: NumberedBytes, i: number): number {
     const reader = this.#reader;
@@ -162,4 +176,16 @@ export class ReceiptTable {
     this.usedBytes = 0;
     for (const message of messages) this.apply(message, 0, message.length);
   }
+}
+
+/** A repeated note goes to its place, unless this copy has it. */
+function insert(notes: NumberedBytes, number: number, message: Uint8Array): void {
+  if (notes.indexOf(number) >= 0) return;
+  const entries: [number, Uint8Array][] = [];
+  for (let i = notes.length - 1; i >= 0 && notes.numberAt(i) > number; i--) {
+    entries.push([notes.numberAt(i), notes.bytes.slice(notes.startAt(i), notes.endAt(i))]);
+    notes.dropLast();
+  }
+  entries.push([number, message]);
+  for (const [one, bytes] of entries.reverse()) notes.push(one, bytes, 0, bytes.length);
 }

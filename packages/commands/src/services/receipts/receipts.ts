@@ -272,24 +272,34 @@ export class Receipts {
       const state = this.#sessions.get(id)?.receipts ?? null;
       link.detachedUs = state !== null ? null : hasServed ? (link.detachedUs ?? nowUs) : nowUs;
       if (isOver(link, nowUs)) this.#send(this.#note.begin(NoteKind.end, id));
-      else if (mayHaveNewMember) this.#announce(id, link);
+      else if (mayHaveNewMember) this.#send(this.#announcement(id, link));
     }
   }
 
-  /** A replica continues, and may have skipped notes. It must know the links before it becomes a member, which can be before the next sweep. */
+  /**
+   * A replica continues without a snapshot. It may have skipped notes, and no file has those of messages. It gets them before it can become
+   * a member, also while the shard is down. Otherwise it would say that a PUBLISH has not run.
+   */
   replicaContinued(): void {
-    if (!this.#mayNote) return;
-    for (const [id, link] of this.table.links) this.#announce(id, link);
+    const { availability, feed, pause } = this.#parts;
+    availability.whenIdle(() => {
+      if (this.#parts.durableReplies === null || this.#era === null || pause.mode !== null) return;
+      for (const [id, link] of this.table.links) {
+        feed.send(Sink.replicas, ANY_DATABASE, this.#announcement(id, link));
+        for (const message of this.table.messageNotesOf(link))
+          feed.send(Sink.replicas, ANY_DATABASE, this.#note.repeat(id, message));
+      }
+    });
   }
 
   /** A member that has just been upgraded, or has skipped a part of the stream, lacks the link's notes. */
-  #announce(id: string, { doubtUpTo, notes, keepSeconds }: LinkReceipts): void {
+  #announcement(id: string, { doubtUpTo, notes, keepSeconds }: LinkReceipts): NoteWriter {
     const session = this.#sessions.get(id);
     // Without a connection, the last command with an effect is the last one with a note.
     const lastRun = session?.receipts
       ? session.receipts.number - Number(session.waitsFor?.kind === 'keys')
       : Math.max(doubtUpTo, notes.length > 0 ? notes.numberAt(notes.length - 1) : 0);
-    this.#send(this.#note.begin(NoteKind.open, id).number(lastRun).number(keepSeconds));
+    return this.#note.begin(NoteKind.open, id).number(lastRun).number(keepSeconds);
   }
 
   fields(): InfoField[] {
