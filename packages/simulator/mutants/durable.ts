@@ -335,7 +335,7 @@ const ROWS: readonly Row[] = [
       {
         file: `${RULES}/resignation.ts`,
         find: "if (stall?.cause === 'not-member') return 0;",
-        replace: '',
+        replace: "if (stall?.cause === 'not-member') return null;",
       },
     ],
     options: runs('member-crash'),

@@ -39,22 +39,20 @@ test.each<[string, Reply, string, boolean]>([
 });
 
 test.each([
-  [0, 1],
-  [5, 0],
-])(
-  'a new leader with %i keys at its proposal and a write after it: %i empty starts',
-  (size, count) => {
-    const outages = new Outages({ slots: [0], world: { nowMs: 0, options: { cache: true } } });
-    const database = { size };
-    const machine = { record: { term: 2, slots: new Set([0]) } };
-    const server = { keyspace: { databases: [database] }, cluster: { durable: { machine } } };
-    const leader = { server };
-    outages.noted('proposes', '', leader);
-    database.size++;
-    outages.noted('chosen', '', leader);
-    expect(outages.emptyStartsOf(0)).toBe(count);
-  },
-);
+  ['one of its members leads', 'x', 'ab', 0],
+  ['none of its members is left', 'x', 'c', 1],
+  ['its slot has moved', 'y', 'c', 0],
+])('whether a cache has started empty if %s', (_, lineage, ids, count) => {
+  const outages = new Outages({ slots: [0], world: { nowMs: 0, options: { cache: true } } });
+  const choose = (lineage, term, ids) => {
+    const members = [...ids].map((dataId) => ({ dataId }));
+    const machine = { record: { lineage, term, members, slots: new Set([0]) } };
+    outages.noted('chosen', '', { server: { cluster: { durable: { machine } } } });
+  };
+  choose('x', 1, 'ab');
+  choose(lineage, 2, ids);
+  expect(outages.emptyStartsOf(0)).toBe(count);
+});
 
 test('a closed connection breaks S8, unless the client has closed it', () => {
   const failures = [];

@@ -47,7 +47,7 @@ interface Shard {
 }
 
 /** A cache has started empty if none of its members had the former data. The number of its keys shows nothing, because it evicts. */
-export function startsEmpty(former: ShardRecord | null, record: ShardRecord): boolean {
+function startsEmpty(former: ShardRecord | null, record: ShardRecord): boolean {
   if (record.term === 1 || (former !== null && former.lineage !== record.lineage)) return false;
   return !record.members.some(({ dataId }) => former?.members.some((one) => one.dataId === dataId));
 }
