@@ -1,6 +1,7 @@
 // An import outlasts short outages, and addresses that lead to another server for a while.
 
 import { describe, expect, it } from 'vitest';
+import { Stopped } from '../../src/import/errors.ts';
 import { Channel, ClusterSurvey } from '../../src/import/servers.ts';
 import { Source } from '../../src/import/source/source.ts';
 import { Import, type ImportAccess, StopSignal } from '../../src/internal/index.ts';
@@ -195,4 +196,47 @@ it('names the fence after a cut-over that has failed, also if the source was fen
   const notes: string[] = [];
   expect(() => runImport(tool, SOURCE, notes)).toThrow('no progress');
   expect(notes.join()).toContain('may still be fenced');
+});
+
+it('leaves no connection open, at whatever command it is stopped, or the process would never end', () => {
+  const site = threeClusters();
+  site.kill(SOURCE);
+  site.servers.nodes[SOURCE].configure({ 'cluster-enabled': 'no' });
+  site.start(SOURCE);
+  site.servers.advance(100);
+  expect(site.call(SOURCE, 'SET', 'key', 'value')).toBe('OK');
+  const leaks: number[] = [];
+  for (let stopAt = 1, isStopped = true; isStopped; stopAt += 2) {
+    const tool = new ToolProcess(site);
+    const wires = [];
+    const counted = (access: ImportAccess): ImportAccess => ({
+      ...access,
+      open: (address, timeoutMs, done) =>
+        access.open(address, timeoutMs, (wire) => done(wires[wires.push(wire) - 1])),
+    });
+    const ignore = () => undefined;
+    const job = new Import(
+      { name: 'import', from: counted(tool.accessTo(SOURCE)), cutsOver: true, stopMsMax: 5000 },
+      {
+        time: tool.time,
+        cluster: counted(tool.accessTo(TARGET)),
+        output: { step: ignore, status: ignore, note: ignore },
+        uniqueId: () => `import-${stopAt}`,
+      },
+    );
+    const { start } = tool.perform(job.plan(), job);
+    const signal = new StopSignal();
+    let sent = 0;
+    tool.onSent = () => ++sent === stopAt && tool.time.after(0, () => signal.stop(new Stopped()));
+    try {
+      tool.perform(start!(signal), job);
+      isStopped = false;
+    } catch (error) {
+      expect(error).toBeInstanceOf(Stopped);
+    }
+    job.close();
+    site.servers.advance(50);
+    if (wires.some(({ isOpen }) => isOpen)) leaks.push(stopAt);
+  }
+  expect([leaks, site.call(TARGET, 'GET', 'key')]).toEqual([[], 'value']);
 });

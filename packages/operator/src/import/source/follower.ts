@@ -88,7 +88,12 @@ export class Follower {
       disrupted(reason);
       this.#events.round.notify();
     };
-    yield* retry(signal, failed, (progressed) => this.#attempt(progressed));
+    try {
+      yield* retry(signal, failed, (progressed) => this.#attempt(progressed));
+    } finally {
+      // An attempt that was under way may have opened a connection after the stop.
+      close();
+    }
   }
 
   /** Has the shards confirm their positions, also if the source is idle. */
