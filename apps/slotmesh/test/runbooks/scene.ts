@@ -115,7 +115,9 @@ async function restartAtNewAddresses(nodes: readonly Host[]): Promise<void> {
     const client = new Redis({ host: name, password: PASSWORD });
     // The cluster is healthy as soon as it serves. A node may learn the address of another shard's replica later.
     await until(`${name} knows all new addresses`, async () => {
-      const known = String(await client.cluster('NODES')).match(/(?<= )[\d.]+(?=:6379@)/g);
+      // A handshake is the node's search for its duplicate at its former address.
+      const members = String(await client.cluster('NODES')).replace(/.* handshake .*/g, '');
+      const known = members.match(/(?<= )[\d.]+(?=:6379@)/g);
       return isDeepStrictEqual(known?.sort(), addresses.toSorted());
     });
     client.disconnect();

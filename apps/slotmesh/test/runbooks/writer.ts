@@ -15,10 +15,7 @@ export class Writer {
   readonly #running: Promise<void>;
   #isStopped = false;
   #lastError = '';
-  /**
-   * ioredis has asked a removed node for the slots, and has not been ready since. It can then stall for good, and is replaced. A client
-   * that stalls for any other reason fails `progress`.
-   */
+  /** ioredis has asked a removed node for the slots, and has not been ready since. */
   #hasEmptyTable = false;
 
   constructor(name: string, connect: () => Redis | Cluster) {
@@ -42,14 +39,27 @@ export class Writer {
       const key = `${this.#name}:${i}`;
       const set = client.set(key, key).catch((error) => this.#report(error));
       const acknowledge = set.then((reply) => reply === 'OK' && this.acknowledged.push(key));
-      const hasStalled = (await Promise.race([acknowledge, sleep(STALLED_MS, null)])) === null;
-      if (this.#hasEmptyTable && (hasStalled || client.status === 'end')) {
-        console.log(`${this.#name}: a removed node has stalled the client, and is replaced`);
+      let hasStalled: boolean;
+      do {
+        hasStalled = (await Promise.race([acknowledge, sleep(STALLED_MS, null)])) === null;
+        if (hasStalled) console.log(`${this.#name}: waits in the status ${client.status}`);
+      } while (hasStalled && !this.#hasGivenUp(client));
+      if (hasStalled || (this.#hasEmptyTable && client.status === 'end')) {
+        console.log(`${this.#name}: the client has given up, and is replaced`);
         client.disconnect();
         client = this.#newClient();
-      } else await acknowledge;
+      }
       await sleep(PAUSE_MS);
     }
+  }
+
+  /**
+   * A cluster client of ioredis can stall for good in two ways, with any server. One is an empty table. The other is a former connection
+   * that ends while the client looks up its seeds: the client closes, and sets no timer to try again. Any other stall fails `progress`.
+   */
+  #hasGivenUp(client): boolean {
+    const isClosed = client.isCluster && client.status === 'close' && !client.reconnectTimeout;
+    return isClosed || this.#hasEmptyTable;
   }
 
   #report({ message }: Error): void {

@@ -5,6 +5,7 @@ export const direct = (nodes) =>
     retryDelayOnFailover: 0, // never resend a command whose connection broke
     slotsRefreshInterval: 1000, // notice that a silent primary was replaced
     slotsRefreshTimeout: 500, // ask the next node if this one is silent
+    enableReadyCheck: false, // that check can end all retries while the cluster is down
     redisOptions: { disconnectTimeout: 100 }, // fail the commands at a replaced primary
   });
 
