@@ -48,8 +48,6 @@ export interface DurablePort {
   readonly era?: string | null;
   /** The node has no slots, or learns only after its load whether a saved record is that of its shard. @internal */
   readonly mayBeOn?: boolean;
-  /** A text that changes with the shard's members. @internal */
-  readonly members?: string;
   /** Why replies wait, as a sentence without a full stop. */
   readonly stallReason: string;
   /** Returns why the order is refused, without an error code; null if it is taken. */

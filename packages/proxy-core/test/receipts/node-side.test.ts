@@ -123,6 +123,28 @@ it('a replica that has restarted gets the receipts of messages again, in their o
   expect([leaderOf(scene), close(scene, ticket)]).toEqual([1, [0, 1, ':0\r\n', 2, ':0\r\n']]);
 });
 
+it('a replica that continues while clients are paused gets the messages at once, and the other links after the pause', () => {
+  const scene = durableShard({}, { 'repl-backlog-size': '16kb' });
+  const { cluster } = scene;
+  const linksAt = (node) => cluster.nodes[node].server.processor.dataset.receipts.links;
+  const { link, ticket } = linkTo(scene, 0, '600');
+  cluster.nodes[1].kill();
+  cluster.advance(5000);
+  link.call('PUBLISH', 'news', 'meanwhile');
+  linkTo(scene, 0, '600');
+  for (let i = 0; i < 20; i++) cluster.call(0, 'PUBLISH', 'other', new Uint8Array(50_000));
+  expect(cluster.call(0, 'CLIENT', 'PAUSE', '20000', 'WRITE')).toBe('OK');
+  cluster.nodes[1].start();
+  cluster.advance(10_000);
+  expect([...linksAt(1).values()].map(({ notes }) => notes.length)).toEqual([1]);
+  expect(cluster.call(0, 'CLIENT', 'UNPAUSE')).toBe('OK');
+  cluster.advance(500);
+  expect(linksAt(1).size).toBe(2);
+  expect(cluster.call(1, 'CLUSTER', 'FAILOVER')).toBe('OK');
+  heal(scene);
+  expect([leaderOf(scene), close(scene, ticket)]).toEqual([1, [0, 1, ':0\r\n']]);
+});
+
 it('a peer that never acknowledges takes bounded memory, and its oldest writes are in doubt', () => {
   const scene = durableShard({}, { appendonly: 'no' });
   const { link, ticket } = linkTo(scene, 0);

@@ -57,9 +57,10 @@ export class Receipts {
   /** The links of a record that this node has led to its end, by ticket. They belong to no data any more. */
   readonly #released = new Map<string, LinkReceipts>();
   #sweptUs = Number.NEGATIVE_INFINITY;
-  /** As they were at the last sweep. */
+  /** As it was at the last sweep. */
   #tenure: object | null = null;
-  #members: unknown = null;
+  /** A replica has continued during a pause. */
+  #owesLinks = false;
 
   constructor(parts: ReceiptsParts) {
     this.#parts = parts;
@@ -250,7 +251,8 @@ export class Receipts {
   /** To be called from a timer. Ends the links that have been without a connection for too long. */
   tick(): void {
     if (this.table.links.size + this.#released.size === 0) return;
-    const { ports, durableReplies, availability } = this.#parts;
+    const { ports, durableReplies, availability, pause } = this.#parts;
+    if (this.#owesLinks && pause.mode === null) this.replicaContinued();
     const nowUs = ports.clock.monotonicUs();
     if (nowUs - this.#sweptUs < SWEEP_INTERVAL_US) return;
     this.#sweptUs = nowUs;
@@ -265,28 +267,29 @@ export class Receipts {
     const hasServed = tenure === this.#tenure;
     this.#tenure = tenure;
     if (tenure === null) return;
-    const members = ports.cluster?.durable?.members;
-    const mayHaveNewMember = members !== this.#members;
-    this.#members = members;
     for (const [id, link] of this.table.links) {
       const state = this.#sessions.get(id)?.receipts ?? null;
       link.detachedUs = state !== null ? null : hasServed ? (link.detachedUs ?? nowUs) : nowUs;
       if (isOver(link, nowUs)) this.#send(this.#note.begin(NoteKind.end, id));
-      else if (mayHaveNewMember) this.#send(this.#announcement(id, link));
     }
   }
 
   /**
    * A replica continues without a snapshot. It may have skipped notes, and no file has those of messages. It gets them before it can become
    * a member, also while the shard is down. Otherwise it would say that a PUBLISH has not run.
+   *
+   * A manual failover fails if the stream grows during its pause. So the links without messages wait: a copy that lacks those says nothing.
    */
   replicaContinued(): void {
     const { availability, feed, pause } = this.#parts;
     availability.whenIdle(() => {
-      if (this.#parts.durableReplies === null || this.#era === null || pause.mode !== null) return;
+      this.#owesLinks = pause.mode !== null;
+      if (this.#parts.durableReplies === null || this.#era === null) return;
       for (const [id, link] of this.table.links) {
+        const messages = this.table.messageNotesOf(link);
+        if (this.#owesLinks && messages.length === 0) continue;
         feed.send(Sink.replicas, ANY_DATABASE, this.#announcement(id, link));
-        for (const message of this.table.messageNotesOf(link))
+        for (const message of messages)
           feed.send(Sink.replicas, ANY_DATABASE, this.#note.repeat(id, message));
       }
     });

@@ -463,10 +463,6 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     return !hasShard || (!this.#facts.isLoaded && this.machine.liveRecords.length > 0);
   }
 
-  get members(): string {
-    return this.machine.record?.members.map(({ dataId }) => dataId).join() ?? '';
-  }
-
   get keepsKeys(): boolean {
     return this.isDown || this.#parts.cluster.core.withholdsData;
   }
