@@ -4,7 +4,7 @@
 import { CommandFlag } from '@slotmesh/command-table';
 import { RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
 import { encodeCommand, type Reply } from '@slotmesh/resp';
-import type { NodeAddress, RoutedRequest } from '@slotmesh/router';
+import type { ClusterNode, NodeAddress, RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
 import { decodeReply } from '../protocol/merge-replies.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
@@ -26,13 +26,15 @@ interface BrokenLinkHost extends Routing {
   readonly turn: Turn;
   readonly accesses: { plainGreeting(login: null): Greeting };
   readonly hasDurableWrites: boolean;
+  /** The reads that a silent node has lost, while the proxy asks whether that node is alive. */
+  readonly suspectedReads: Map<ClusterNode, RoutedRequest[]>;
   /** The lowest slot of each primary. */
   lowestSlots(): number[];
 }
 
 export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
   const { ticket, report } = link;
-  if (link.hasStalled) host.turn.defer(() => startTask(host.turn, excuseIfAlive(host, link)));
+  if (link.hasStalled) noteSuspects(host, link);
   const requests = link.refusesWrites ? link.requests.map(asRefused) : link.requests;
   const writers = new Set<object>();
   for (const { request, wasSent } of ticket === null ? [] : requests) {
@@ -56,10 +58,27 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
   );
 }
 
+/** One question serves all links of a node. Each blocked client has a link of its own, and they all break together. */
+function noteSuspects(host: BrokenLinkHost, { node, requests }: BrokenLink): void {
+  const reads = requests.filter(({ request, wasSent }) => wasSent && request.isRead);
+  if (reads.length === 0) return;
+  const suspects = host.suspectedReads.get(node) ?? [];
+  if (suspects.length === 0) {
+    host.suspectedReads.set(node, suspects);
+    host.turn.defer(() => startTask(host.turn, excuseIfAlive(host, node, suspects)));
+  }
+  for (const { request } of reads) suspects.push(request);
+}
+
 /** A node that answers at once was holding the replies, as a replaced primary does. No request has stopped it. */
-function* excuseIfAlive(host: BrokenLinkHost, { node, requests }: BrokenLink): Task<void> {
-  if ((yield* askOnce(host, node, ['PING'], STALL_MS)) !== 'PONG') return;
-  for (const { request } of requests) host.router.excuse(request, node);
+function* excuseIfAlive(
+  host: BrokenLinkHost,
+  node: ClusterNode,
+  suspects: readonly RoutedRequest[],
+): Task<void> {
+  const reply = yield* askOnce(host, node, ['PING'], STALL_MS);
+  host.suspectedReads.delete(node);
+  if (reply === 'PONG') for (const request of suspects) host.router.excuse(request, node);
 }
 
 /** Null if the node does not answer in time. */

@@ -93,6 +93,7 @@ export class Cluster implements LinkHost {
   readonly sentScripts: SentScripts = new SentScripts();
   readonly openReceipts: Uint8Array;
   hasDurableWrites = false;
+  readonly suspectedReads: Map<ClusterNode, RoutedRequest[]> = new Map();
   /** For commands with the rights of the proxy itself. */
   readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */

@@ -63,6 +63,33 @@ it('does not blame a read for two replaced primaries that answer as soon as its 
   expect(reader.next()).toEqual(['a']);
 });
 
+it.each([
+  ['XREAD BLOCK 0 STREAMS events $', 1],
+  ['BLPOP jobs 0', 0],
+])('20 broken links that were blocked in %s cost %i PING', (line, expected) => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const { network } = cluster;
+  const send = network.send.bind(network);
+  const blocked = [];
+  let pings = 0;
+  network.send = (to, item) => {
+    const text = item.kind === 'data' ? Buffer.from(item.bytes) : '';
+    const isToPrimary = to.localAddress === cluster.nodes[0].address;
+    if (isToPrimary && text.includes(line.split(' ')[0])) blocked.push(to);
+    if (isToPrimary && text.includes('\nPING\r')) pings++;
+    return send(to, item);
+  };
+  cluster.advance(1000 - (cluster.time.nowMs % 1000));
+  for (let i = 0; i < 20; i++) sendLines(scene, scene.connect(), [line]);
+  cluster.advance(600);
+  expect(blocked).toHaveLength(20);
+  pings = 0;
+  for (const socket of blocked.splice(0)) network.break(socket, [socket, socket.peer]);
+  cluster.advance(100);
+  expect(pings).toBe(expected);
+});
+
 it('keeps the numbers of receipts while it writes empty lines', () => {
   const scene = durableShard();
   const { cluster } = scene;
