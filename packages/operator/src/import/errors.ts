@@ -1,4 +1,4 @@
-// The three ways in which a step of an import { ReplyError } from '@slotmesh/resp';
+// The three ways in which a step of an import can fail.
 
 import { ReplyError } from '@slotmesh/resp';
 import { type ClusterReply, MigrationError, NoReply } from '@slotmesh/slot-migration';

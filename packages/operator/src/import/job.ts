@@ -1,4 +1,4 @@
-// What the two kinds of import type { SlotSet } from '@slotmesh/crc16-slots';
+// What the two kinds of import share.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { keyCountOf } from '@slotmesh/slot-migration';

@@ -1,4 +1,4 @@
-// The import { keyCountOf } from '@slotmesh/slot-migration';
+// The import from running servers: its plan, and the run that follows the source until the cut-over.
 
 import { infoOf } from '@slotmesh/resp/internal';
 import { keyCountOf } from '@slotmesh/slot-migration';
@@ -180,7 +180,9 @@ class LiveImport {
         signal.stop(error);
       }
     };
-    const work = [...this.#followers.map((one) => one.run()), this.#watch()];
+    const watching = new Channel(this.#source.access);
+    signal.onStop(() => watching.close());
+    const work = [...this.#followers.map((one) => one.run()), this.#watch(watching)];
     const background = (yield* scheduler()).start(all(work.map(endsAll)));
     let verified: Verified;
     try {
@@ -193,6 +195,8 @@ class LiveImport {
       forget();
       signal.stop(new Stopped());
       yield* background.result();
+      // A round that was due may have opened a connection after the stop.
+      watching.close();
     }
     return yield* this.#finish(verified);
   }
@@ -244,10 +248,8 @@ class LiveImport {
   }
 
   /** Shows the progress. It also makes idle followers notice a failover on either side. */
-  *#watch(): Task<void> {
+  *#watch(channel: Channel): Task<void> {
     const signal = this.#signal;
-    const channel = new Channel(this.#source.access);
-    signal.onStop(() => channel.close());
     const lagOf = function* (follower: Follower): Task<number | null> {
       follower.wake();
       try {
