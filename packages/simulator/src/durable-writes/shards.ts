@@ -1,6 +1,6 @@
 // What the simulator can see of a shard in the mode, and no single node can.
 
-import type { Durability, Member, ShardRecord } from '@slotmesh/durability';
+import { type Durability, KEEPER_COUNT, type Member, type ShardRecord } from '@slotmesh/durability';
 import type { Server } from '@slotmesh/server';
 import { idOfPrimary, owns } from '../tables.ts';
 import type { SimNode, World } from '../world/contract.ts';
@@ -122,7 +122,7 @@ export function lacksKeepers(
   { keepers }: Pick<ShardRecord, 'keepers'>,
   nodeCount: number,
 ): boolean {
-  return keepers.length < Math.min(3, nodeCount);
+  return keepers.length < Math.min(KEEPER_COUNT, nodeCount);
 }
 
 /** Says so if a keeper of the slot's shard has left the cluster, and another node has yet to take its place. */

@@ -159,15 +159,8 @@ export const DATA_RULES: readonly Invariant[] = [
     watch() {
       /** The primaries of each node since it last began to synchronize. Its table can be ahead of its link. */
       const followed = new Map<SimNode, Set<string | null>>();
-      /** The ids of each node before its last two hard resets, which may come in the middle of a slow handshake. */
-      const formerIds = new Map<SimNode, string[]>();
-      const ids = new Map<SimNode, string>();
       const note = (node: SimNode): void => {
         getOrAdd(followed, node, () => new Set()).add(idOfPrimary(node));
-        const id = ids.get(node);
-        if (id === node.id) return;
-        if (id !== undefined) formerIds.set(node, [id, ...(formerIds.get(node) ?? [])].slice(0, 2));
-        ids.set(node, node.id);
       };
       return {
         started: note,
@@ -180,8 +173,7 @@ export const DATA_RULES: readonly Invariant[] = [
           followed.set(node, new Set([idOfPrimary(node)]));
           // The source may have restarted since its reply, as another node.
           if (source?.replication.id !== notice.id) return null;
-          if ([source.id, ...(formerIds.get(source) ?? [])].some((id) => primaries?.has(id)))
-            return null;
+          if ([source.id, ...(node.sourceIds ?? [])].some((id) => primaries?.has(id))) return null;
           return `copies node ${source.index}, which only has the address of its primary`;
         },
       };

@@ -143,6 +143,8 @@ export interface SimNode {
   readonly position: Position;
   /** The node that got its last PSYNC. */
   readonly source: SimNode | null;
+  /** The ids that the source had when this node wrote on that connection. A hard reset may come in the middle of a handshake. @internal */
+  readonly sourceIds?: ReadonlySet<string>;
   readonly data: NodeData;
   /** It has dropped its data and is loading those of its primary. */
   readonly isLoading: boolean;

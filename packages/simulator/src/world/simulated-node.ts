@@ -80,6 +80,7 @@ export class SimulatedNode implements SimNode {
   /** How often it has lost its data files. */
   fileLossCount = 0;
   source: SimNode | null = null;
+  sourceIds: ReadonlySet<string> = new Set();
   /** The generations in its secret file. */
   secrets: readonly number[] = [];
   /** A lasting fault: nothing starts the node while this is set. */
@@ -200,9 +201,14 @@ export class SimulatedNode implements SimNode {
           if (socket.kind !== 'clients') return socket;
           // Migrations and questions about other copies connect to these ports too.
           const write = socket.write.bind(socket);
+          const other = peer instanceof NodeProcess && peer !== program ? peer.node : null;
+          const ids = new Set<string>();
           socket.write = (bytes) => {
-            if (bytes.length < PSYNC_BYTES_MAX && latin1(bytes).includes('\nPSYNC\r'))
-              this.source = peer instanceof NodeProcess && peer !== program ? peer.node : null;
+            if (other?.isUp) ids.add(other.id);
+            if (bytes.length < PSYNC_BYTES_MAX && latin1(bytes).includes('\nPSYNC\r')) {
+              this.source = other;
+              this.sourceIds = ids;
+            }
             write(bytes);
           };
           return socket;

@@ -9,14 +9,14 @@ const nodeOf = (id, primaryId) => ({
 });
 
 test.each([
-  [2, null],
-  [3, expect.stringContaining('only has the address')],
-])('A19 after %i hard resets of the primary during a handshake', (resets, verdict) => {
+  ['during', ['first', 'reset 0'], null],
+  ['before', ['reset 2'], expect.stringContaining('only has the address')],
+])('A19 after hard resets of the primary %s a handshake', (_, ids, verdict) => {
   const watch = REGISTRY.invariants.find(({ id }) => id === 'A19').watch();
   const source = nodeOf('first', null);
-  const replica = { ...nodeOf('replica', 'first'), source };
+  const replica = { ...nodeOf('replica', 'first'), source, sourceIds: new Set(ids) };
   for (const node of [source, replica]) watch.started(node);
-  for (let i = 0; i < resets; i++) watch.settled(Object.assign(source, { id: `reset ${i}` }));
+  for (let i = 0; i < 3; i++) watch.settled(Object.assign(source, { id: `reset ${i}` }));
   const notice = { kind: 'fullSyncStarted', id: 'history' };
   expect(watch.replicationNoticed(replica, notice)).toEqual(verdict);
 });
