@@ -448,6 +448,11 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     return this.#leader !== null && this.#leader.record !== null;
   }
 
+  /** This node leads, and each member has acknowledged in its term. So no member has a write that this node lacks. @internal */
+  get isFollowed(): boolean {
+    return this.isLeading && this.#leader!.followers.safeOffset >= 0;
+  }
+
   /** Replies that depend on no later offset may leave. -1: none may. */
   get safeOffset(): number {
     const leader = this.#leader;

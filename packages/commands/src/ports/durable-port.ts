@@ -34,6 +34,8 @@ export interface DurablePort {
   readonly holdsReplies: boolean;
   /** Its replies cannot become safe for now, so commands on data are refused. */
   readonly isDown: boolean;
+  /** It has yet to win a term, so it may not know that its shard has given slots away. @internal */
+  readonly isCandidate?: boolean;
   /** While it is down, a read may still run if its keys were last written up to this offset of the stream. -1: none may. @internal */
   readonly readableOffset?: number;
   /** A client has read keys that were last written at this offset. Without this method, a read waits like a write. @internal */

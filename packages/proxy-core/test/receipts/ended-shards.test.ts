@@ -63,6 +63,28 @@ describe.each([
   });
 });
 
+it('a primary that loses its term as it gives a slot away confirms no write that stays behind', () => {
+  const scene = twoShards();
+  const { cluster } = scene;
+  const client = scene.connect();
+  expect(client.call('INCR', 'b')).toBe(1);
+  const { durable } = cluster.nodes[0].server.cluster;
+  const { machine } = durable;
+  const settle = machine.settle.bind(machine);
+  machine.settle = (...args) => {
+    settle(...args);
+    if (machine.proposal?.move && machine.proposal.term === 1) machine.noteTerm(2);
+  };
+  const target = textOf(cluster.call(1, 'CLUSTER', 'MYID'));
+  const move = ['MIGRATESLOTS', 'SLOTSRANGE', '3300', '3300', 'NODE', target];
+  expect(cluster.call(0, 'CLUSTER', ...move)).toBe('OK');
+  cluster.time.advanceUntil(() => !machine.isLeading, 5000);
+  client.send('INCR', 'b');
+  cluster.advance(3000);
+  expect(cluster.call(1, 'CLUSTER', 'COUNTKEYSINSLOT', '3300')).toBe(1);
+  expect([shown(client.next()), client.call('INCR', 'b')]).toEqual([2, 3]);
+});
+
 it('a write that the node has refused after the end is sent again', () => {
   const scene = durableShard();
   const client = scene.connect();

@@ -65,6 +65,23 @@ function emptyThirdShard(cluster: DurableCluster): void {
 }
 
 describe('a move of slots with durable writes', () => {
+  it('is not committed while a member has not followed the new leader, and may have further writes', () => {
+    const cluster = filled({ replicas: 2 });
+    const ids = cluster.nodes.map((_, node) => cluster.idOf(node));
+    const [, successor, silent] = machineOf(cluster, P).record.members.map(({ node }) =>
+      ids.indexOf(node),
+    );
+    cluster.nodes[silent].pause();
+    expect(cluster.ask(successor, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+    cluster.time.advanceUntil(() => machineOf(cluster, successor).isLeading, 5000);
+    expect(migrate(cluster, successor, T)).toBe('OK');
+    untilNoted(cluster, successor);
+    const { members } = machineOf(cluster, successor).record;
+    expect(members.map(({ node }) => node)).not.toContain(ids[silent]);
+    untilServed(cluster, T);
+    expect(keyCount(cluster, T)).toBe(1);
+  });
+
   it.each([2000, 4000])('ends although each save of nodes.conf takes %i ms', (saveMs) => {
     const cluster = filled({ directives: { 'cluster-node-timeout': '15000' } });
     for (const node of cluster.nodes.keys()) cluster.slowDisk(node, 'nodes.conf', saveMs);

@@ -30,6 +30,10 @@ export class DurableReplies {
     return this.#port.isDown;
   }
 
+  get isCandidate(): boolean {
+    return this.#port.isCandidate === true;
+  }
+
   get expectsReplicas(): boolean {
     return this.#port.expectsReplicas === true;
   }

@@ -2,7 +2,8 @@
 // docs/internals/receipts.md has the protocol.
 //
 // A link may write only while this node is the primary that has opened it. Otherwise a command that was delayed in the network could run
-// here after a successor has told the proxy that it has not run.
+// here after a successor has told the proxy that it has not run. And the node has to lead: a candidate may run a write on a slot that its
+// shard has given away. That write ends with the slot's keys, but its receipt would stay.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
@@ -86,8 +87,8 @@ export class Receipts {
     const runFlags = transaction === null ? flags : isExec ? transaction.flags : 0;
     if (!mayHaveEffects(runFlags)) return null;
     const { durableReplies } = this.#parts;
-    const isCurrent =
-      state.era === null || (state.tenure === durableReplies && !durableReplies?.isDown);
+    const leads = !durableReplies?.isDown && !durableReplies?.isCandidate;
+    const isCurrent = state.era === null || (state.tenure === durableReplies && leads);
     return isCurrent && !state.isFenced && state.era === this.#era ? null : RECEIPTS_CLOSED;
   }
 

@@ -463,6 +463,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     return !hasShard || (!this.#facts.isLoaded && this.machine.liveRecords.length > 0);
   }
 
+  get isCandidate(): boolean {
+    return !this.machine.isLeading;
+  }
+
   get keepsKeys(): boolean {
     return this.isDown || this.#parts.cluster.core.withholdsData;
   }

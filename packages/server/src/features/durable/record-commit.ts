@@ -19,9 +19,10 @@ export class RecordCommit implements SlotCommit {
   }
 
   offer(): string | null {
-    const { moves, record } = this.#owner.machine;
+    const { moves, record, isFollowed } = this.#owner.machine;
     const isOwn = record !== null && this.#owner.machine.slotsOf(record).includes(this.#slots);
-    const party = isOwn ? moves?.offer(this.#name) : null;
+    // A member with further writes of a former leader could succeed this one, and confirm them by their receipts after the move.
+    const party = isOwn && isFollowed ? moves?.offer(this.#name) : null;
     this.#moves = moves;
     return party ? formatParty(party) : null;
   }
