@@ -39,18 +39,19 @@ test.each<[string, Reply, string, boolean]>([
 });
 
 test.each([
-  ['one of its members leads', 'x', 'ab', 0],
-  ['none of its members is left', 'x', 'c', 1],
-  ['its slot has moved', 'y', 'c', 0],
-])('whether a cache has started empty if %s', (_, lineage, ids, count) => {
+  ['has deleted one slot', [[1]], 0],
+  ['has deleted all keys, also under its former data id', ['all'], 1],
+  ['has deleted all keys, and has then copied a primary', ['all', 'copied'], 0],
+])('whether a cache has started empty if its leader %s', (_, events, count) => {
   const outages = new Outages({ slots: [0], world: { nowMs: 0, options: { cache: true } } });
-  const choose = (lineage, term, ids) => {
-    const members = [...ids].map((dataId) => ({ dataId }));
-    const machine = { record: { lineage, term, members, slots: new Set([0]) } };
-    outages.noted('chosen', '', { server: { cluster: { durable: { machine } } } });
-  };
-  choose('x', 1, 'ab');
-  choose(lineage, 2, ids);
+  const record = { lineage: 'x', term: 1, members: [{ dataId: 'a' }], slots: new Set([0]) };
+  const node = { server: { cluster: { durable: { machine: { record } } } } };
+  outages.noted('chosen', '', node);
+  for (const event of events) {
+    if (event === 'copied') outages.dataReplaced(node);
+    else outages.deleting(node, event);
+  }
+  for (record.term of [2, 2, 3]) outages.noted('chosen', '', node);
   expect(outages.emptyStartsOf(0)).toBe(count);
 });
 

@@ -368,6 +368,13 @@ export class Writes implements Observer {
       if (former !== node) for (const one of this.#rootsOf(former)) this.#rootsOf(node).add(one);
     };
     const own = ownSlots(node);
+    // The loser of a takeover may stay down, and so never yield. The successor of the winner inherits what that takeover has lost.
+    for (const takeover of this.#takeovers) {
+      const isInherited = own.has(takeover.slot) && isOfSameShard(node, takeover.node);
+      if (!isInherited || takeover.node === node) continue;
+      this.#takeovers.delete(takeover);
+      this.keep(takeover.node, SlotSet.of(takeover.slot), 'admin');
+    }
     this.#evidence.contestedSlots.replace(own, mode === 'takeover' || mode === 'force');
     for (const [slot, former] of this.#importers) {
       if (isOfSameShard(node, former)) replaceAt(this.#importers, slot);

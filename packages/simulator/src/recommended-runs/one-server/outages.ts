@@ -2,7 +2,6 @@
 // so the proxy's own view decides nothing.
 
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
-import type { ShardRecord } from '@slotmesh/durability';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Line } from '../../applications/line.ts';
 import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
@@ -37,8 +36,7 @@ interface Shard {
   steadyMs: number;
   /** When it last had been away for about {@link RETRY_MS}, or had no data. */
   outageMs: number;
-  /** The last one that was chosen. */
-  record: ShardRecord | null;
+  term: number;
   /** When each term has begun. */
   readonly termsMs: number[];
   emptyStarts: number;
@@ -46,16 +44,12 @@ interface Shard {
   isNew: boolean;
 }
 
-/** A cache has started empty if none of its members had the former data. The number of its keys shows nothing, because it evicts. */
-function startsEmpty(former: ShardRecord | null, record: ShardRecord): boolean {
-  if (record.term === 1 || (former !== null && former.lineage !== record.lineage)) return false;
-  return !record.members.some(({ dataId }) => former?.members.some((one) => one.dataId === dataId));
-}
-
 export class Outages implements Observer {
   readonly #scene: Scene;
   /** By the slot that clients use. */
   readonly #shards = new Map<number, Shard>();
+  /** The nodes that have deleted all their keys, and have neither led nor copied a primary since. */
+  readonly #emptied = new Set<SimNode>();
   #hasServed = false;
   #wasFounded = false;
   #isClientLeaving = false;
@@ -69,7 +63,7 @@ export class Outages implements Observer {
         ...{ servingSinceMs: null, isProbeAnswered: false, steadyMs: 0 },
         ...{
           outageMs: Number.NEGATIVE_INFINITY,
-          record: null,
+          term: 0,
           termsMs: [],
           emptyStarts: 0,
           isNew: false,
@@ -89,17 +83,25 @@ export class Outages implements Observer {
     }
   }
 
+  deleting(node: SimNode, slots: readonly number[] | 'all'): void {
+    if (slots === 'all') this.#emptied.add(node);
+  }
+
+  dataReplaced(node: SimNode): void {
+    this.#emptied.delete(node);
+  }
+
+  /** A cache has started empty if its leader has deleted its keys for that term. A stale survivor keeps its data id, so members show nothing. */
   noted(what: string, _detail: string, leader: SimNode | null): void {
     const { world } = this.#scene;
     if (leader === null || what !== 'chosen') return;
     const { record } = machineOf(leader);
+    const isEmpty = this.#emptied.delete(leader);
     for (const [slot, shard] of this.#shards) {
       if (!record?.slots.has(slot)) continue;
-      const former = shard.record;
-      shard.record = record;
-      if (record.term === former?.term) continue;
-      shard.termsMs.push(world.nowMs);
-      if (!world.options.cache || !startsEmpty(former, record)) continue;
+      if (record.term !== shard.term) shard.termsMs.push(world.nowMs);
+      shard.term = record.term;
+      if (!world.options.cache || !isEmpty || record.term === 1) continue;
       shard.emptyStarts++;
       shard.isNew = true;
       shard.servingSinceMs = null;
