@@ -66,7 +66,13 @@ test('a closed connection breaks S8, unless the client has closed it', () => {
 });
 
 test('a founding that is given up excuses only commands whose patience ends before the proxy follows', () => {
-  const outages = new Outages({ slots: [0], world: { nowMs: 8000 } });
+  const world = { nowMs: 1000, nodes: [] };
+  const outages = new Outages({ slots: [0], world });
+  const probes = [];
+  outages.watch({ repeat: (_, probe) => probes.push(probe) });
   outages.executed(null, { kind: 'reset', hard: true }, { ok: true });
+  // The new cluster does not serve yet.
+  world.nowMs = 8000;
+  probes[0]();
   expect([2000, 2001].map((sentMs) => outages.hasFailedSince(0, sentMs))).toEqual([true, false]);
 });

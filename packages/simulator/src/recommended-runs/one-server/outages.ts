@@ -52,6 +52,7 @@ export class Outages implements Observer {
   readonly #emptied = new Set<SimNode>();
   #hasServed = false;
   #wasFounded = false;
+  #isRefounded = false;
   #isClientLeaving = false;
   /** Until this time, the proxy may wait for a cluster whose founding was given up. */
   #refoundedUntilMs = Number.NEGATIVE_INFINITY;
@@ -113,8 +114,8 @@ export class Outages implements Observer {
   executed(_node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
     if (!ok || this.#hasServed) return;
     const isFounding = command.kind === 'addSlots' && [...command.slots].includes(0);
-    if ((command.kind === 'reset' && command.hard) || (isFounding && this.#wasFounded))
-      this.#refoundedUntilMs = this.#scene.world.nowMs + OTHER_CLUSTER_MS;
+    this.#isRefounded ||=
+      (command.kind === 'reset' && command.hard) || (isFounding && this.#wasFounded);
     this.#wasFounded ||= isFounding;
   }
 
@@ -164,6 +165,9 @@ export class Outages implements Observer {
     const { nowMs } = world;
     shard.servingSinceMs = shard.isProbeAnswered ? (shard.servingSinceMs ?? nowMs) : null;
     shard.isProbeAnswered = false;
+    // The proxy's wait begins when it sees the new cluster, and a fault may hide that cluster until it serves.
+    if (this.#isRefounded && !this.#hasServed)
+      this.#refoundedUntilMs = (shard.servingSinceMs ?? nowMs) + OTHER_CLUSTER_MS;
     if (nowMs - (shard.servingSinceMs ?? nowMs) >= STEADY_MS) {
       shard.steadyMs = nowMs;
       this.#hasServed = true;
