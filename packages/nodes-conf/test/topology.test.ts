@@ -34,6 +34,14 @@ function kept(conf: NodesConf): unknown {
   return { ...conf, currentEpoch: 0, nodes: nodes.toSorted((a, b) => (a.id < b.id ? -1 : 1)) };
 }
 
+it('keeps former addresses in the table, so that a node still looks there after two restarts', () => {
+  const formerAddresses = '10.0.0.1:7000@17000,10.0.0.2:7001@17001';
+  const conf = { ...parseNodesConf(vector(VECTORS[0])), formerAddresses };
+  const topology = toTopology(conf, { nowMs: NOW });
+  expect(topology.formerAddresses.map(({ host }) => host)).toEqual(['10.0.0.1', '10.0.0.2']);
+  expect(fromTopology(topology).formerAddresses).toBe(formerAddresses);
+});
+
 describe.each(VECTORS)('%s', (name) => {
   it('becomes a table and comes back', () => {
     const conf = parseNodesConf(vector(name));
