@@ -43,7 +43,7 @@ export interface OutgoingMigrationParts {
   /** Steps before which DEBUG SLOTMIGRATION stops the migration. */
   readonly stops: ReadonlySet<SlotExportStep>;
   /** Asks for a call of {@link OutgoingMigration.watch}. */
-  readonly failed: () => void;
+  readonly ended: () => void;
   /** 40 hex digits. */
   readonly name: string;
   readonly slots: SlotSet;
@@ -314,8 +314,8 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     if (this.#rules.state === this.#state) return;
     this.#state = this.#rules.state;
     this.#updatedAtMs = this.#parts.host.time.wallMs();
-    // A tool that sees the failure may start the next migration at once.
-    if (this.#rules.state === 'failed') this.#parts.host.time.soon(this.#parts.failed);
+    // A tool that sees the end may start the next migration at once.
+    if (this.#rules.isOver) this.#parts.host.time.soon(this.#parts.ended);
   }
 
   onOpened(): void {

@@ -54,7 +54,7 @@ export class SlotExports implements SlotExportPort {
   #add({ slots, targetId }: Handover, isResumed: boolean): void {
     const { host, log, heartbeat } = this.#parts;
     const name = newId(host);
-    const parts = { ...this.#parts, stops: this.#stops, failed: this.#watch };
+    const parts = { ...this.#parts, stops: this.#stops, ended: this.#watch };
     const migration = new OutgoingMigration({ ...parts, name, slots, targetId, isResumed });
     this.#active.add(migration);
     const note = isResumed ? '. They were being handed over, and wait for the outcome' : '';

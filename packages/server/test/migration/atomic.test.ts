@@ -22,6 +22,19 @@ describe('slots move as a whole', () => {
     expect(moving.latest(TARGET)).toMatchObject({ operation: 'IMPORT', state: 'success' });
   });
 
+  it('again as soon as a migration shows that it was cancelled in its last step', () => {
+    const moving = new Moving(0, 2);
+    moving.fill(1, 1);
+    moving.call(SOURCE, 'DEBUG', 'SLOTMIGRATION', 'PREVENT-FAILOVER', '1');
+    expect(moving.migrate(0)).toBe('OK');
+    moving.until('failover-granted');
+    expect(moving.call(SOURCE, 'CLUSTER', 'CANCELSLOTMIGRATIONS')).toBe('OK');
+    moving.until('cancelled');
+    moving.call(SOURCE, 'DEBUG', 'SLOTMIGRATION', 'PREVENT-FAILOVER', '0');
+    expect(moving.migrate(0)).toBe('OK');
+    expect([moving.until('success', 'failed').state, moving.sizes()]).toEqual(['success', [0, 1]]);
+  });
+
   it('with values of every type, also at the replicas', () => {
     const moving = new Moving(1);
     const [list, set, zset, hash, stream] = Array.from({ length: 5 }, (_, i) => keyOf(i, 0));
