@@ -55,6 +55,15 @@ test.each([
   expect(outages.emptyStartsOf(0)).toBe(count);
 });
 
+test('the empty start of a target counts for the slots that it awaits, and for no others', () => {
+  const outages = new Outages({ slots: [0, 1], world: { nowMs: 0, options: { cache: true } } });
+  const record = { term: 2, slots: new Set(), move: { slots: new Set([0]) } };
+  const node = { server: { cluster: { durable: { machine: { record } } } } };
+  outages.deleting(node, 'all');
+  outages.noted('chosen', '', node);
+  expect([0, 1].map((slot) => outages.emptyStartsOf(slot))).toEqual([1, 0]);
+});
+
 test('a closed connection breaks S8, unless the client has closed it', () => {
   const failures = [];
   const world = { nowMs: 0, fail: ({ message }) => failures.push(message) };

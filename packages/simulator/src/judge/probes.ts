@@ -9,6 +9,7 @@ import { commandNamed, readsOf } from '../workload/catalog.ts';
 import type { Step } from '../workload/operation.ts';
 import type { SimNode } from '../world/contract.ts';
 import { APPLICATION_PREFIX, databaseOf, selecting } from '../world/keys.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
 import { isRefusal, meaningOf, textOf } from './replies.ts';
 import type { SlotModel } from './slot-model.ts';
 
@@ -51,6 +52,11 @@ function isLevel({ position: a }: SimNode, { position: b }: SimNode): boolean {
   return a.id === b.id && a.offset === b.offset;
 }
 
+/** It hides the keys of lost slots while it saves them. Its replicas list those keys until the DELs come. */
+function owesDeletions(primary: SimNode): boolean {
+  return (primary as SimulatedNode).server.processor.moves.leavingSlots.isActive;
+}
+
 function compare(
   parts: Surroundings,
   [replica, primary]: readonly [SimNode, SimNode],
@@ -61,6 +67,7 @@ function compare(
   for (const node of [replica, primary]) {
     askNow(parts, node, [...selecting(database), ['READONLY'], read.words], (reply) => {
       if (isRefusal(reply) || !isLevel(replica, primary)) return;
+      if (read === LIST_KEYS && owesDeletions(primary)) return;
       const count = meanings.push(meaningOf(read.command, reply));
       if (count < 2 || meanings[0] === meanings[1]) return;
       const what = `${read.words.join(' ')} gives ${meanings.join(' and ')}`;

@@ -99,10 +99,13 @@ export class Outages implements Observer {
     const { record } = machineOf(leader);
     const isEmpty = this.#emptied.delete(leader);
     for (const [slot, shard] of this.#shards) {
-      if (!record?.slots.has(slot)) continue;
-      if (record.term !== shard.term) shard.termsMs.push(world.nowMs);
-      shard.term = record.term;
-      if (!world.options.cache || !isEmpty || record.term === 1) continue;
+      if (record?.slots.has(slot) && record.term !== shard.term) {
+        shard.termsMs.push(world.nowMs);
+        shard.term = record.term;
+      }
+      // A target takes the slots of its note although it has lost their keys, because the source may have given them already.
+      const hasKeys = record?.slots.has(slot) || record?.move?.slots.has(slot);
+      if (!world.options.cache || !isEmpty || !hasKeys || record?.term === 1) continue;
       shard.emptyStarts++;
       shard.isNew = true;
       shard.servingSinceMs = null;
