@@ -1,5 +1,6 @@
 // Questions that a client beside a node asks within one moment, so that no race explains a wrong answer (C17, C19).
 
+import { keySlot } from '@slotmesh/crc16-slots';
 import type { Reply } from '@slotmesh/resp';
 import type { Surroundings } from '../applications/surroundings.ts';
 import { isLive } from '../operators/operator.ts';
@@ -52,9 +53,10 @@ function isLevel({ position: a }: SimNode, { position: b }: SimNode): boolean {
   return a.id === b.id && a.offset === b.offset;
 }
 
-/** It hides the keys of lost slots while it saves them. Its replicas list those keys until the DELs come. */
-function owesDeletions(primary: SimNode): boolean {
-  return (primary as SimulatedNode).server.processor.moves.leavingSlots.isActive;
+/** A primary hides the keys of lost slots while it saves them. Its replicas list those keys until the DELs come. */
+function withoutLeavingKeys(primary: SimNode, keys: Reply): Reply {
+  const { slots } = (primary as SimulatedNode).server.processor.moves.leavingSlots;
+  return Array.isArray(keys) ? keys.filter((key) => !slots.has(keySlot(key as string))) : keys;
 }
 
 function compare(
@@ -67,8 +69,8 @@ function compare(
   for (const node of [replica, primary]) {
     askNow(parts, node, [...selecting(database), ['READONLY'], read.words], (reply) => {
       if (isRefusal(reply) || !isLevel(replica, primary)) return;
-      if (read === LIST_KEYS && owesDeletions(primary)) return;
-      const count = meanings.push(meaningOf(read.command, reply));
+      const compared = read === LIST_KEYS ? withoutLeavingKeys(primary, reply) : reply;
+      const count = meanings.push(meaningOf(read.command, compared));
       if (count < 2 || meanings[0] === meanings[1]) return;
       const what = `${read.words.join(' ')} gives ${meanings.join(' and ')}`;
       const where = `at a replica and its primary, node ${primary.index}`;

@@ -1,7 +1,8 @@
+import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import { expect, test } from 'vitest';
 import { probeReplicas } from '../../src/judge/probes.ts';
 
-function nodeOf(index, keys, isActive) {
+function nodeOf(index, keys, slots) {
   const isPrimary = index === 0;
   return {
     ...{ index, id: `id ${index}`, isUp: true, isPaused: false },
@@ -15,16 +16,17 @@ function nodeOf(index, keys, isActive) {
       isReplica: () => !isPrimary,
       ownerOf: () => -1,
     },
-    server: { processor: { moves: { leavingSlots: { isActive } } } },
+    server: { processor: { moves: { leavingSlots: { slots } } } },
     send: (_, answered) => answered(keys),
   };
 }
 
 test.each([
-  ['is still saving the keys of a lost slot', true, []],
-  ['has no such keys', false, ['C17']],
-])('a replica lists a further key, and its primary %s', (_, isActive, expected) => {
-  const nodes = [nodeOf(0, [], isActive), nodeOf(1, ['app:lost'], false)];
+  ['is still saving the keys of its slot', SlotSet.of(keySlot('app:lost')), []],
+  ['is still saving the keys of another slot', SlotSet.of(keySlot('app:other')), ['C17']],
+  ['has no such keys', SlotSet.EMPTY, ['C17']],
+])('a replica lists a further key, and its primary %s', (_, slots, expected) => {
+  const nodes = [nodeOf(0, [], slots), nodeOf(1, ['app:lost'], SlotSet.EMPTY)];
   const broken = [];
   const world = { nodes, nowMs: 0, liveNodes: () => nodes };
   const slot = { keys: { slot: 0, byDatabase: new Map([[0, []]]) } };
