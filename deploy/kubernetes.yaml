@@ -62,7 +62,7 @@ spec:
       containers:
         - name: node
           # Replace it with the image that you have built and pushed.
-          image: registry.example/slotmesh:0.6.0
+          image: registry.example/slotmesh:0.7.0
           args: [slotmesh-container, start, --maxmemory, 1gb]
           env:
             - name: REDISCLI_AUTH

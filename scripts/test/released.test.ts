@@ -41,8 +41,8 @@ const fileOf = (release: string, name: string) =>
   join(root, 'scripts/test/released', release, name);
 const textOf = (release: string, name: string) => readFileSync(fileOf(release, name), 'utf8');
 
-function clientOf(port: number): Redis {
-  return forTest(new Redis(port, '127.0.0.1', { retryStrategy: null }));
+function clientOf(port: number, password?: string): Redis {
+  return forTest(new Redis(port, '127.0.0.1', { retryStrategy: null, password }));
 }
 
 /** A client of a node that has started with the release's redis.conf and dump.rdb. */
@@ -63,7 +63,7 @@ async function startNode(directory: string, port: number, more = ''): Promise<Re
   loadConfigText(config, `${common}\n${more}`);
   const node = await Node.start({ config, writeLog: () => undefined });
   onTestFinished(() => node.kill());
-  return clientOf(port);
+  return clientOf(port, /^requirepass (.*)/m.exec(more)?.[1]);
 }
 
 /** Copies the folders of a stored cluster, and moves its nodes to free ports. They had the ports from `firstPort` on. */
@@ -410,5 +410,79 @@ describe('the formats that began with 0.6.0', () => {
     cpSync(fileOf(RELEASE, 'opened-backup'), directory, { recursive: true });
     const db = forTest(await open(directory, { port: false }));
     expect(await db.call('GET', 'text')).toBe('hello');
+  });
+});
+
+// Its commands.txt restores a backup with users and settings.
+describe('the formats that began with 0.7.0', () => {
+  const RELEASE = '0.7.0';
+
+  /** Three nodes after kill -9, with the flags of their last start. */
+  async function startStore() {
+    const nodes = await copyNodes(RELEASE, 'store', 24100);
+    const secret = join(testFolder(), 'secret');
+    writeFileSync(secret, '0123456789abcdef'.repeat(4));
+    const directives = [
+      ...['slotmesh-preset store', 'slotmesh-memory-limit 512mb', 'requirepass sesame'],
+      `slotmesh-secret-file '${secret}'`,
+      `slotmesh-join ${nodes.map(({ port }) => `127.0.0.1:${port}`).join()}`,
+    ].join('\n');
+    const clients = await Promise.all(
+      nodes.map(({ directory, port }) => startNode(directory, port, directives)),
+    );
+    return { clients, primary: await servingOf(clients, 'n') };
+  }
+
+  it('opens the stored users, functions and settings', async () => {
+    const { clients, primary } = await startStore();
+    for (const client of clients) {
+      expect(await client.call('ACL', 'USERS')).toEqual(['default', 'shop']);
+      expect(await client.call('ACL', 'DRYRUN', 'shop', 'GET', 'cart:1')).toBe('OK');
+      expect(await client.config('GET', 'notify-keyspace-events')).toContain('xE');
+      expect(await client.config('GET', 'timeout')).toContain('0');
+    }
+    expect(await primary.fcall('answer', 0)).toBe(42);
+  });
+
+  it('answers from the receipts in the base and in the log', async () => {
+    const { primary } = await startStore();
+    const ticket = 'b3f9c7ea60500695/cab83826005ca45e';
+    const receipts = await primary.call('SLOTMESH.RECEIPTS', 'CLOSE', ticket, 0);
+    expect(receipts).toEqual([0, 1, ':1\r\n', 2, ':2\r\n', 3, '$1\r\na\r\n']);
+  });
+
+  it('rewinds to a time in the files that a rewrite has replaced', async () => {
+    const { primary } = await startStore();
+    const args = [
+      ...[join(root, 'apps/slotmesh/bin/slotmesh'), 'rewind', `127.0.0.1:${primary.options.port}`],
+      ...['--until', '2027-01-04T21:43:37.671Z', '--yes'],
+    ];
+    const env = { ...process.env, REDISCLI_AUTH: 'sesame' };
+    await promisify(execFile)(process.execPath, args, { env });
+    expect([await primary.keys('*'), await primary.lrange('terms', 0, -1)]).toEqual([
+      ['terms'],
+      ['1'],
+    ]);
+  });
+
+  it('finds a member at a former address', async () => {
+    const ports = await Promise.all([0, 1, 2, 3].map(() => freeClusterPort()));
+    const [first, unused, former, otherUnused] = ports;
+    const start = (name: string, port: number, moved: number[]) => {
+      const directory = testFolder();
+      const table = textOf(RELEASE, `moved/${name}/nodes.conf`).replace(
+        /:(\d+)@\d+/g,
+        (_, old) => `:${moved[old - 24150]}@${moved[old - 24150] + BUS_PORT_OFFSET}`,
+      );
+      writeFileSync(join(directory, 'nodes.conf'), table);
+      return startNode(directory, port, 'cluster-node-timeout 1000');
+    };
+    // Neither node is where the other one's table has it.
+    await start('1', former, [otherUnused, former]);
+    const client = await start('0', first, [first, unused, former]);
+    const id = /^(\w+) .*myself/m.exec(textOf(RELEASE, 'moved/1/nodes.conf'))![1];
+    await expect
+      .poll(() => client.call('CLUSTER', 'NODES'), PATIENTLY)
+      .toContain(`${id} 127.0.0.1:${former}@`);
   });
 });

@@ -12,7 +12,7 @@ const ARCHIVE_BYTES_MAX = 256 << 20;
 type App = 'node' | 'proxy';
 
 /** The commit of the newest release. */
-export const LAST_RELEASE = 'eb3707d2';
+export const LAST_RELEASE = '3edefe63';
 
 /** False in a shallow clone, and outside of one. */
 export function hasRelease(commit: string): boolean {

@@ -23,6 +23,7 @@ const RELEASES = [
   { version: '0.4.0', commit: 'f5cd44a6', hasImport: false },
   { version: '0.5.0', commit: '740c0d1c', hasImport: true },
   { version: '0.6.0', commit: 'eb3707d2', hasImport: true },
+  { version: '0.7.0', commit: '3edefe63', hasImport: true },
 ];
 const PATIENTLY = { timeoutMs: 120_000, intervalMs: 500 };
 const DIRECTIVES = ['--cluster-node-timeout', '10000', '--cluster-allow-replica-migration', 'no'];
