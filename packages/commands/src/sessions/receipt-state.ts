@@ -11,6 +11,10 @@ export class ReceiptState {
   readonly tenure: object | null;
   /** The node has refused a command for a passing cause. No later write may overtake that command, so the link has to be opened again. */
   isFenced = false;
+  /** A stall after this time of service fences the link: see `stall-fence.ts`. */
+  sparedUntilMs = 0;
+  /** The node has admitted a write of the link. */
+  hasWritten = false;
   /** The number of the present command. The first command after OPEN has the number 1. */
   number = 0;
   /** The proxy has the replies up to this number. */

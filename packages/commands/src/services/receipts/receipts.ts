@@ -26,6 +26,7 @@ import { isUndecided } from '../undecided-node.ts';
 import { ID_BYTES, NoteKind, NoteWriter } from './notes.ts';
 import { type LinkReceipts, ReceiptTable } from './receipt-table.ts';
 import { type RecorderParts, ReplyRecorder } from './reply-recorder.ts';
+import { StallFence } from './stall-fence.ts';
 
 const KEEP_SECONDS_MAX = 24 * 60 * 60;
 const SWEEP_INTERVAL_US = 1_000_000;
@@ -38,6 +39,7 @@ const REPEATED = /^(MOVED|ASK|TRYAGAIN|BUSY|MASTERDOWN|READONLY) /;
 
 interface ReceiptsParts extends RecorderParts {
   readonly ports: Ports;
+  readonly nowMs: number;
   readonly availability: Availability;
   readonly durableReplies: DurableReplies | null;
   readonly filePositions: FilePositions | null;
@@ -53,6 +55,7 @@ export class Receipts {
   readonly recorder: ReplyRecorder;
   readonly #parts: ReceiptsParts;
   readonly #note = new NoteWriter();
+  readonly #stalls = new StallFence();
   /** The connections of links, by id. */
   readonly #sessions = new Map<string, Session>();
   /** The links of a record that this node has led to its end, by ticket. They belong to no data any more. */
@@ -89,7 +92,18 @@ export class Receipts {
     const { durableReplies } = this.#parts;
     const leads = !durableReplies?.isDown && !durableReplies?.isCandidate;
     const isCurrent = state.era === null || (state.tenure === durableReplies && leads);
-    return isCurrent && !state.isFenced && state.era === this.#era ? null : RECEIPTS_CLOSED;
+    if (!isCurrent || state.isFenced || state.era !== this.#era) return RECEIPTS_CLOSED;
+    this.#lookForStall();
+    // A client that blocks or watches has the connection to itself, and the proxy closes it when that client leaves.
+    const isShared = session.waitsFor === null && session.names.watched.count === 0;
+    if (this.#stalls.fences(state) && isShared) return RECEIPTS_CLOSED;
+    state.hasWritten = true;
+    return null;
+  }
+
+  #lookForStall(): void {
+    const { pause, availability, nowMs } = this.#parts;
+    if (pause.mode === null && !availability.isBusy) this.#stalls.look(nowMs);
   }
 
   /** A command of a link is refused with this error. */
@@ -135,10 +149,13 @@ export class Receipts {
       waiting.holdBack(session, args, UNTIL_PAUSE_ENDS);
       return;
     }
+    this.#lookForStall();
+    const sparedUntilMs = this.#stalls.sparedUntilMs(session.receipts);
     this.forget(session);
     if (!isOpened) {
       const isWithout = era === null && !isUndecided(ports);
       session.receipts = new ReceiptState('', isWithout ? null : NOT_SERVING, null);
+      session.receipts.sparedUntilMs = sparedUntilMs;
       if (isWithout) session.reply.integer(0);
       else session.reply.error(RECEIPTS_CLOSED);
       return;
@@ -146,6 +163,7 @@ export class Receipts {
     const id = latin1(ports.auth.randomBytes(ID_BYTES));
     const keepSeconds = Math.min(countAt(args, 2), KEEP_SECONDS_MAX);
     session.receipts = new ReceiptState(id, era, durableReplies);
+    session.receipts.sparedUntilMs = sparedUntilMs;
     this.#sessions.set(id, session);
     this.#send(this.#note.begin(NoteKind.open, id).number(0).number(keepSeconds));
     this.#awaitMembers(session);
@@ -251,6 +269,7 @@ export class Receipts {
 
   /** To be called from a timer. Ends the links that have been without a connection for too long. */
   tick(): void {
+    this.#lookForStall();
     if (this.table.links.size + this.#released.size === 0) return;
     const { ports, durableReplies, availability, pause } = this.#parts;
     if (this.#owesLinks && pause.mode === null) this.replicaContinued();
