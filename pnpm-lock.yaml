@@ -96,6 +96,9 @@ importers:
 
   apps/dashboard:
     dependencies:
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../../packages/command-table
       '@slotmesh/connect':
         specifier: workspace:^
         version: link:../../packages/connect
@@ -881,6 +884,9 @@ importers:
 
   packages/rest:
     dependencies:
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../command-table
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp

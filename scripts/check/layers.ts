@@ -27,7 +27,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['resp', { ...pure(), impureFolder: 'async' }],
   ['conf-file', pure()],
   ['metrics', pure()],
-  ['rest', { ...pure('resp'), impureFolder: 'node' }],
+  ['rest', { ...pure('resp', 'command-table'), impureFolder: 'node' }],
   ['glob', pure()],
   ['extension', pure()],
   ['json', pure('extension')],
@@ -232,7 +232,17 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file', 'rest')],
   [
     'apps/dashboard',
-    outside('crc16-slots', 'machine', 'resp', 'prompt', 'metrics', 'observer', 'io', 'connect'),
+    outside(
+      'crc16-slots',
+      'machine',
+      'resp',
+      'command-table',
+      'prompt',
+      'metrics',
+      'observer',
+      'io',
+      'connect',
+    ),
   ],
   [
     'apps/slotmesh',

@@ -1,5 +1,6 @@
 // Hot path: per command. The commands that a request may not send. Requests share connections, so none may block one or change its state.
 
+import { BLOCKING_NAMES, canBlock, disclosureOf } from '@slotmesh/command-table/internal';
 import type { RespValues } from './resp-values.ts';
 
 type Rule = readonly [reason: string, applies?: (words: readonly string[]) => boolean];
@@ -26,24 +27,17 @@ const RULES: ReadonlyMap<string, Rule> = new Map([
   ...each('script', STATEFUL, (words) => words[1] === 'debug'),
   ...each('multi exec discard', 'use /multi-exec'),
   ...each('subscribe psubscribe monitor', 'use the path of that name'),
-  ...each('blpop brpop brpoplpush blmove blmovem blmpop', BLOCKING),
-  ...each('bzpopmin bzpopmax bzmpop bzmove wait waitaof', BLOCKING),
-  ...each('xread', BLOCKING, (words) => hasBlock(words.slice(1))),
-  ...each('xreadgroup', BLOCKING, (words) => hasBlock(words.toSpliced(words.indexOf('group'), 3))),
+  ...each(BLOCKING_NAMES.join(' '), BLOCKING, (words) =>
+    canBlock({ count: words.length, wordAt: (at) => words[at] }),
+  ),
 ]);
 
-/** Beside the category `@read`. */
-const HARMLESS = new Set(['ping', 'echo', 'time']);
 export const LISTS_KEYS: ReadonlySet<string> = new Set([
   'keys',
   'scan',
   'clusterscan',
   'randomkey',
 ]);
-
-function hasBlock(words: readonly string[]): boolean {
-  return words.find((word) => word === 'block' || word === 'streams') === 'block';
-}
 
 /** The first words of a command, in lower case. */
 export function wordsOf(commands: RespValues, at: number): string[] {
@@ -53,7 +47,7 @@ export function wordsOf(commands: RespValues, at: number): string[] {
 /** `reads` has the names of the server's category `@read`. */
 export function isRead(commands: RespValues, at: number, reads: ReadonlySet<string>): boolean {
   const [name, second] = wordsOf(commands, at);
-  return reads.has(name) || reads.has(`${name}|${second}`) || HARMLESS.has(name);
+  return reads.has(name) || reads.has(`${name}|${second}`) || disclosureOf(name) === 'nothing';
 }
 
 /** The error for a command that no request may send, or null. `words` returns its first words in lower case. */

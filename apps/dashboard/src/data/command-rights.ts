@@ -1,16 +1,14 @@
 // Which commands the console may send. All viewers share the dashboard's login, so a command is refused unless a rule here allows it.
 
+import { disclosureOf } from '@slotmesh/command-table/internal';
 import type { commandOf } from '@slotmesh/prompt';
 
 export type KnownCommand = NonNullable<ReturnType<typeof commandOf>>;
 
-/** They change nothing, and show no password. */
-const REPORTS =
-  /^(ping|echo|time|info|role|lastsave|command(\|.*)?|pubsub\|.*|.*\|help|memory\|(stats|doctor)|cluster\|(info|nodes|slots|shards|links|myid|myshardid|keyslot|countkeysinslot|getkeysinslot|slot-stats))$/;
-
 /** `read` needs `--allow-data`, and `write` also `--allow-actions`. Null: the console never sends it. */
 export function rightOf({ fullName, facts }: KnownCommand): 'read' | 'write' | null {
-  if (REPORTS.test(fullName)) return 'read';
+  const disclosure = disclosureOf(fullName);
+  if (disclosure === 'nothing' || disclosure === 'status') return 'read';
   const flags = facts.flags?.split(' ') ?? [];
   // MIGRATE would send keys to any address.
   if (flags.includes('admin') || facts.group === 'cluster' || fullName === 'migrate') return null;

@@ -129,8 +129,11 @@ describe('a change of the holder', () => {
   });
 
   it.each([
-    ['BLPOP k 30', 'BLPOP k 20'],
-    ['BLMPOP 5 1 k LEFT', 'BLMPOP 0.001 1 k LEFT'],
+    ['BLPOP k 30', 'BLPOP k 20.0005'],
+    ['BLMPOP 5 1 k LEFT', 'BLMPOP 0.0015 1 k LEFT'],
+    ['BLMOVEM a b LEFT LEFT 30', 'BLMOVEM a b LEFT LEFT 20.0005'],
+    ['BZMOVE a b MIN 30', 'BZMOVE a b MIN 20.0005'],
+    ['WAIT 1 30000', 'WAIT 1 20000'],
     ['BLPOP k 0', 'BLPOP k 0'],
     [
       'XREADGROUP GROUP block 9 BLOCK 15000 STREAMS k >',

@@ -1,6 +1,14 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export {
+  BLOCKING_NAMES,
+  type CommandWords,
+  canBlock,
+  remainingTimeout,
+  streamOptionsOf,
+} from '../blocking.ts';
 export { type ClientFields, type ClientFilter, readClientFilters } from '../client-filters.ts';
+export { disclosureOf, isHarmless } from '../harmless.ts';
 export {
   isReceiptNote,
   RECEIPT_NOTE_HEAD,

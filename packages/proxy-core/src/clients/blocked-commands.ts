@@ -5,6 +5,7 @@
 // took would be lost.
 
 import { isWord } from '@slotmesh/command-table';
+import { remainingTimeout, streamOptionsOf } from '@slotmesh/command-table/internal';
 import { type Arguments, type CommandArgument, encodeCommand } from '@slotmesh/resp';
 import { fieldsOf } from '@slotmesh/resp/internal';
 import {
@@ -15,7 +16,7 @@ import {
   refusalOf,
 } from '@slotmesh/router';
 import { LOST } from '@slotmesh/router/internal';
-import { streamOptionsOf, timeoutOf } from '../commands/blocking.ts';
+import { wordsOf } from '../commands/blocking.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
@@ -144,7 +145,7 @@ export class BlockedCommands {
     list: CommandArgument[],
   ): Task<CommandArgument[] | Uint8Array | null> {
     const { proxy, caller } = this.#client;
-    const { keysAt } = streamOptionsOf(args);
+    const { keysAt } = streamOptionsOf(wordsOf(args));
     const keyCount = (args.count - keysAt) / 2;
     if (keysAt === 0 || !Number.isInteger(keyCount)) return list;
     const places = [...list.keys()]
@@ -177,15 +178,8 @@ function blockingOf({ args, startMs, again }: BlockingCall, ...first: Uint8Array
     encodeAgain(nowMs) {
       if (again === null) return null;
       const list = [...again];
-      const timeout = timeoutOf(args);
-      const totalMs = timeout === null ? 0 : Number(textAt(args, timeout.at)) * timeout.unitMs;
-      // A timeout of 0 has no end, and the node refuses one that is too large.
-      if (timeout !== null && totalMs > 0 && totalMs < Number.MAX_SAFE_INTEGER) {
-        const leftMs = Math.max(1, Math.ceil(totalMs - (nowMs - startMs)));
-        // Redis 7.0 rounds seconds down to milliseconds, and 0.001 would become 0.
-        list[timeout.at] =
-          timeout.unitMs === 1 ? String(leftMs) : ((leftMs + 0.5) / 1000).toFixed(4);
-      }
+      const timeout = remainingTimeout(wordsOf(args), nowMs - startMs);
+      if (timeout !== null) list[timeout.at] = timeout.text;
       return concatBytes([...first, encodeCommand(list)]);
     },
   };

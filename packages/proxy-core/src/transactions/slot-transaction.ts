@@ -127,6 +127,7 @@ export class SlotTransaction {
       bytes: concatBytes(pieces),
       replyCount,
       isRead: steps.allHave(StepFlag.read),
+      needsPrimary: steps.anyHas(StepFlag.forPrimary),
       hazard: steps.hazard,
     };
   }

@@ -1,6 +1,6 @@
 // The commands of a transaction, each with keys in one slot or without keys. Their bytes are off the heap, and each has two numbers on it.
 
-import type { Command } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { type Hazard, isRepeatable } from '@slotmesh/router';
 import { hazardOf } from '@slotmesh/router/internal';
@@ -15,8 +15,10 @@ export const StepFlag = {
   mayStall: 8,
   mayCrash: 16,
   mayBeSlow: 32,
+  /** A replica would refuse it, as WAIT, or answer about itself. */
+  forPrimary: 64,
 } as const;
-const FLAG_BITS = 6;
+const FLAG_BITS = 7;
 const FLAG_MASK: number = (1 << FLAG_BITS) - 1;
 
 /** The heap for one step, with the room that its arrays keep for growth. */
@@ -29,9 +31,10 @@ const HAZARD_FLAGS = {
   crash: StepFlag.mayCrash,
 } as const;
 
-/** The flags that decide whether a step is repeated after its connection broke. */
+/** The flags that decide whether a step is repeated after its connection broke, and where. */
 export function repeatFlagsOf(command: Command): number {
-  return (isRepeatable(command) ? StepFlag.read : 0) | HAZARD_FLAGS[hazardOf(command)];
+  const where = command.flags & CommandFlag.readonly ? 0 : StepFlag.forPrimary;
+  return (isRepeatable(command) ? StepFlag.read : 0) | where | HAZARD_FLAGS[hazardOf(command)];
 }
 
 export class Steps {

@@ -1,6 +1,7 @@
 // When a command that was refused or lost is sent again, and when the client gets the error instead.
 
-import { type Command, CommandFlag } from '@slotmesh/command-table';
+import type { Command } from '@slotmesh/command-table';
+import { isHarmless } from '@slotmesh/command-table/internal';
 import type { Random } from '@slotmesh/machine';
 import { checkNumber } from '../errors.ts';
 import type { Refusal } from './refusal.ts';
@@ -54,22 +55,10 @@ export class RetryPolicy {
   }
 }
 
-/** Commands that change nothing in a node, although Redis gives them no flag for that. Containers stand for all their subcommands. */
-const ONLY_TELLING: ReadonlySet<string> = new Set([
-  ...['acl|cat', 'acl|whoami', 'command', 'config|get', 'info', 'lastsave', 'module|list'],
-  ...['function|dump', 'function|list', 'function|stats', 'pubsub', 'script|exists', 'time'],
-  ...['cluster|countkeysinslot', 'cluster|getkeysinslot', 'cluster|keyslot'],
-  'acl|getuser',
-  // On a new connection it begins again.
-  'watch',
-]);
-
 /**
  * Whether a command may be sent again after its connection broke: only if it changes nothing. A write may have been executed without
  * a reply. Even a plain SET must not be repeated, because it could replace a newer value of another client.
  */
-export function isRepeatable({ flags, fullName, parent }: Command): boolean {
-  if (flags & CommandFlag.readonly) return true;
-  if (flags & CommandFlag.write) return false;
-  return ONLY_TELLING.has(fullName) || (parent !== null && ONLY_TELLING.has(parent.fullName));
+export function isRepeatable(command: Command): boolean {
+  return isHarmless(command);
 }

@@ -1,12 +1,9 @@
 // What a change of the holder needs to know about a command. The server's own table has subcommands and extensions too.
 
-import { CommandFlag, type CommandTable, type Command as Row } from '@slotmesh/command-table';
+import type { CommandTable, Command as Row } from '@slotmesh/command-table';
+import { isHarmless } from '@slotmesh/command-table/internal';
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import type { Command } from './connection-state.ts';
-
-/** They only report on the server. No flag tells them from the commands that change it. */
-const REPORTS =
-  /^(ping|echo|time|info|wait|waitaof|role|lastsave|(command|pubsub|memory)(\|.*)?)$|\|(get.*|list|len|.*info|id|help|stats|exists|show|dump|cat|users|whoami|dryrun|doctor|latest|histo.*|graph)$/;
 
 function rowOf(table: CommandTable, command: Command): Row | null {
   const words = new CommandDecoder();
@@ -18,9 +15,7 @@ function rowOf(table: CommandTable, command: Command): Row | null {
 /** Whether running it a second time does no harm. */
 export function onlyReads(table: CommandTable, command: Command): boolean {
   const row = rowOf(table, command);
-  if (row === null) return false;
-  if ((row.flags & CommandFlag.readonly) !== 0) return true;
-  return row.facts.module === undefined && REPORTS.test(row.fullName);
+  return row !== null && isHarmless(row);
 }
 
 export function mayBlock(table: CommandTable, command: Command): boolean {
