@@ -32,8 +32,8 @@ import { describe, type KeyHistory } from './key-history.ts';
 import { acceptLoss, coverSlots, fixDroppedSlots, takeOverAfterLoss, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import {
-  chosenRecords,
   clientsRecord,
+  currentRecords,
   holderOf,
   lacksKeepers,
   lossOf,
@@ -42,6 +42,7 @@ import {
   nodesWithIds,
   primaryOf,
   replicasOf,
+  shardWithoutLeader,
 } from './shards.ts';
 import { Traffic } from './traffic.ts';
 
@@ -185,14 +186,22 @@ export class DurableRun {
   *#recover(phases: Phases): Story<number> {
     const world = this.#world;
     const sinceMs = world.nowMs;
-    yield* this.#served('N4', this.#slots, this.#healingBoundMs, () => {
+    const operate = (): void => {
       adopt(world, sinceMs);
       if (world.history.commands.has('setSlot')) closeSlots(world, disagreement(world));
       this.#acceptLosses();
       this.#lowerMinimum();
       coverSlots(world);
       this.#insist(sinceMs);
-    });
+    };
+    yield* this.#served('N4', this.#slots, this.#healingBoundMs, operate);
+    // Moves can leave a shard without any slot that clients use. That shard has to serve too, and may need the operator for that.
+    const ask = (): Verdict => {
+      const verdict = shardWithoutLeader(world);
+      if (verdict !== null) operate();
+      return verdict;
+    };
+    yield { rule: 'N4', withinMs: sinceMs + this.#healingBoundMs - world.nowMs, ask };
     const recoveredMs = world.nowMs - sinceMs;
     yield* phases.resumeChecks();
     const hasDrill = this.#dice.chance(DRILL_CHANCE) || world.options.faults.length === 0;
@@ -279,11 +288,7 @@ export class DurableRun {
 
   #acceptLosses(): void {
     const world = this.#world;
-    const records = chosenRecords(world);
-    for (const record of records) {
-      const higher = records.slice(0, records.indexOf(record));
-      const left = higher.reduce((slots, one) => slots.difference(one.slots), record.slots);
-      if (left.count === 0 && record.slots.count > 0 && record.move === null) continue;
+    for (const record of currentRecords(world)) {
       if (lossOf(world, record) === 'members') this.#demand('N6', this.#watch.needlessLoss(record));
       // A cache needs an operator only if nodes have lost their ids.
       const ids = [

@@ -98,7 +98,26 @@ export function chosenRecords({ nodes }: Nodes): ShardRecord[] {
   return [...byLineage.values()].sort((a, b) => b.slotEpoch - a.slotEpoch || compareRecords(b, a));
 }
 
-/** The one of them that a slot belongs to. Null if there has been none. */
+/** The chosen records, without those whose slots have all passed to higher ones. */
+export function currentRecords(world: Nodes): ShardRecord[] {
+  return chosenRecords(world).filter((record, index, all) => {
+    const higher = all.slice(0, index);
+    const left = higher.reduce((slots, one) => slots.difference(one.slots), record.slots);
+    return left.count > 0 || record.slots.count === 0 || record.move !== null;
+  });
+}
+
+/** Describes a shard in the mode that is down; null if there is none. A record that has neither slots nor nodes is no shard. */
+export function shardWithoutLeader(world: Nodes): string | null {
+  const down = currentRecords(world).find(({ shard, phase, slots }) => {
+    const nodes = world.nodes.filter((node) => machineOf(node).record?.shard === shard);
+    if (nodes.length === 0) return phase === 'on' && slots.count > 0;
+    return !nodes.some((node) => node.isUp && machineOf(node).isLeading && !machineOf(node).isDown);
+  });
+  return down === undefined ? null : `a shard has no leader: ${describeRecord(world, down)}`;
+}
+
+/** The chosen record that a slot belongs to. Null if there has been none. */
 export function chosenRecord(world: Nodes, slot: number): ShardRecord | null {
   return chosenRecords(world).find(({ slots }) => slots.has(slot)) ?? null;
 }
