@@ -174,9 +174,14 @@ export class Dataset implements ElementExpiry {
   elementsExpired(
     database: Database,
     key: Uint8Array,
-    { count, removal, event, isEmpty }: Parameters<ElementExpiry['elementsExpired']>[2],
+    expired: Parameters<ElementExpiry['elementsExpired']>[2],
   ): void {
     const { stats, databases, feed, propagation, keyEvents, callDepth } = this.#server;
+    if (callDepth === 0 && keyEvents.needsOwnUnit(KeyEventClass.expired | KeyEventClass.generic)) {
+      keyEvents.runAlone(() => this.elementsExpired(database, key, expired));
+      return;
+    }
+    const { count, removal, event, isEmpty } = expired;
     const number = databases.indexOf(database);
     stats.expiredFields += count;
     if (feed.isActive) propagation.without(number, removal, callDepth === 0);
@@ -198,13 +203,17 @@ export class Dataset implements ElementExpiry {
       undo.bypass(() => this.#keyRemoved(cause, database, bytes, start, end));
       return;
     }
+    const isAlone = cause === 'evicted' || this.#server.callDepth === 0 || this.isWalkingKeys;
+    if (isAlone && keyEvents.needsOwnUnit(KeyEventClass[cause])) {
+      keyEvents.runAlone(() => this.#keyRemoved(cause, database, bytes, start, end));
+      return;
+    }
     if (cause === 'evicted') this.#server.moves.keysInTransit.evicted(bytes, start, end);
     if (!keyEvents.isObserved && !feed.isActive) return;
     const number = this.#server.databases.indexOf(database);
     if (feed.isActive) {
       const { unlinksExpired, unlinksEvicted } = this.#server.settings;
       const word = (cause === 'expired' ? unlinksExpired : unlinksEvicted) ? 'UNLINK' : 'DEL';
-      const isAlone = cause === 'evicted' || this.#server.callDepth === 0 || this.isWalkingKeys;
       this.#server.propagation.removed(word, number, bytes, start, end, isAlone);
     }
     keyEvents.publish(number, bytes, start, end, KeyEventClass[cause], cause);

@@ -126,6 +126,10 @@ export class LeavingSlots {
   /** Deletes keys that another server has now. Replicas get one DEL. */
   deleteMoved(number: number, keys: readonly Uint8Array[]): void {
     const { keyEvents, ports, tracking } = this.#server;
+    if (this.#server.callDepth === 0 && keyEvents.needsOwnUnit(KeyEventClass.generic)) {
+      keyEvents.runAlone(() => this.deleteMoved(number, keys));
+      return;
+    }
     const database = this.#server.databases[number];
     this.#server.nowMs = ports.clock.wallMs();
     const command = new CommandBuffer().begin('DEL');

@@ -30,6 +30,11 @@ export class Interruptions {
     return this.#all.size === 0;
   }
 
+  /** Whether a single shard was interrupted. */
+  get coversChannels(): boolean {
+    return [...this.#all].some(({ position }) => position.coversChannels);
+  }
+
   has(key: string): boolean {
     return this.#moves.has(key) || this.#of(key) !== undefined;
   }

@@ -7,7 +7,7 @@
 // broke, a slot that moved. What is missing is then subscribed again, on the nodes that are right now. A subscription on another node ends
 // after that, so nothing is lost.
 //
-// A durable shard numbers its messages. There the old connection ends first, and the new one resumes after the last number. After a
+// A durable shard numbers its messages, and a single one its events too. There the old connection ends first, and the new one resumes after the last number. After a
 // move of a slot, the target sends the messages since that move.
 //
 // Only subscriptions that are in doubt are compared, so a change costs what it touches. A regular check looks at their groups alone.
@@ -297,7 +297,7 @@ export class Subscriptions implements PrimariesWatcher {
       if (!node || (!this.#interruptions.isEmpty && primaries.isReplaced(node))) return null;
       const duty = dutyOf(this.#linkTo(node));
       duty.passesMessages ||= id < 0;
-      const reachable = id === ON_ALL_PRIMARIES ? primaries.reachable : [];
+      const reachable = id === ON_ALL_PRIMARIES ? this.#sourcesOfEvents(node) : [];
       const sources = reachable.map((primary) => dutyOf(this.#linkTo(primary)));
       for (const source of sources) source.passesEvents = true;
       const duties = [duty, ...sources.filter((source) => source !== duty)];
@@ -319,6 +319,19 @@ export class Subscriptions implements PrimariesWatcher {
       for (const duty of plan.values()) if (duty !== resuming) assign(duty, key, id, duties);
     }
     return [...plan.values()];
+  }
+
+  /**
+   * A single shard numbers its events. A second primary with slots is then the successor of the hub, and a subscription that began there
+   * anew could not resume.
+   */
+  #sourcesOfEvents(hub: ClusterNode): ClusterNode[] {
+    const { reachable, isEmptyPrimary } = this.#subscriber.proxy.cluster.primaries;
+    const isSingle =
+      this.#interruptions.coversChannels ||
+      [...this.#links.values()].some(({ position }) => position?.coversChannels);
+    if (!isSingle) return reachable;
+    return reachable.filter((node) => addressOf(node) === addressOf(hub) || isEmptyPrimary(node));
   }
 
   #place(id: number, place: string): void {

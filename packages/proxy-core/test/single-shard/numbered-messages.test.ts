@@ -4,37 +4,10 @@ import { keyForSlot, keySlot } from '@slotmesh/crc16-slots';
 import { SlotTable } from '@slotmesh/router';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CACHE, DurableScene, heard, Publisher, STORE } from '../support/durable-messages.ts';
+import { behindProxy, FAULTS, failOver } from '../support/failovers.ts';
 import type { VirtualClient } from '../support/virtual-proxy.ts';
 
 const MIB = 1024 * 1024;
-
-/** Each replaces the leader, and brings it back as a replica. */
-const FAULTS: Record<string, (scene: DurableScene, leader: number) => void> = {
-  'a kill': (scene, leader) => {
-    scene.cluster.nodes[leader].kill();
-    scene.leader(2);
-    scene.cluster.advance(300);
-    scene.cluster.nodes[leader].start();
-  },
-  'a freeze': (scene, leader) => {
-    scene.cluster.nodes[leader].pause();
-    scene.leader(2);
-    scene.cluster.advance(1500);
-    scene.cluster.nodes[leader].resume();
-    scene.until(() => scene.status(leader, 'role') === 'member');
-  },
-  'a shutdown': (scene, leader) => {
-    scene.direct(leader).send('SHUTDOWN', 'FAILOVER');
-    scene.until(() => !scene.cluster.nodes[leader].isRunning);
-    scene.leader(2);
-    scene.cluster.nodes[leader].start();
-  },
-  'a manual failover': (scene, leader) => {
-    const successor = scene.shard.find((node) => node !== leader) as number;
-    expect(scene.cluster.call(successor, 'CLUSTER', 'FAILOVER')).toBe('OK');
-    scene.until(() => scene.status(successor, 'role') === 'leader');
-  },
-};
 
 const SCRIPT = "redis.set_repl(redis.REPL_NONE) return redis.call('PUBLISH', 'b', ARGV[1])";
 const WAYS: Record<string, (text: string) => string[][]> = {
@@ -42,15 +15,6 @@ const WAYS: Record<string, (text: string) => string[][]> = {
   'a script': (text) => [['EVAL', SCRIPT, '0', text]],
   'a transaction': (text) => [['MULTI'], ['INCR', 'n'], ['PUBLISH', 'b', text], ['EXEC']],
 };
-
-function failOver(scene: DurableScene, fault: string, count = 1): void {
-  for (let i = 0; i < count; i++) {
-    scene.cluster.advance(501 + i);
-    FAULTS[fault](scene, scene.leader());
-    scene.leader();
-  }
-  scene.cluster.advance(500);
-}
 
 function directPublisher(scene: DurableScene, commands = WAYS.PUBLISH): Publisher {
   const connect = (): VirtualClient | null => {
@@ -64,15 +28,6 @@ function finish(scene: DurableScene, publisher: Publisher, ...subscribers: Virtu
   publisher.stop();
   scene.cluster.advance(5000);
   for (const subscriber of subscribers) publisher.expectHeardBy(subscriber);
-}
-
-/** Replaces the leader and runs `meanwhile` at the successor, before the proxy notices. */
-function behindProxy(scene: DurableScene, meanwhile: (successor: number) => void): void {
-  const leader = scene.leader();
-  const resume = scene.pauseProxy();
-  scene.cluster.nodes[leader].kill();
-  meanwhile(scene.leader(2));
-  resume();
 }
 
 describe.each(Object.keys(FAULTS))('through %s', (fault) => {
@@ -528,16 +483,6 @@ describe('without numbers', () => {
     expect(scene.connect().call('PUBLISH', 'b', 'x')).toBe(1);
     scene.cluster.advance(100);
     expect(heard(subscriber)).toEqual(['x']);
-  });
-
-  it('key events continue at the successor', () => {
-    const scene = new DurableScene({ directives: { ...STORE, 'notify-keyspace-events': 'E$' } });
-    const subscriber = scene.subscriber('SUBSCRIBE __keyevent@0__:set');
-    for (const key of ['x', 'y']) {
-      scene.connect().call('SET', key, '1');
-      failOver(scene, 'a kill');
-    }
-    expect(heard(subscriber)).toEqual(['x', 'y']);
   });
 
   it('a shard channel follows its slot, and has numbers there', () => {

@@ -1,5 +1,6 @@
 // Hot path with durable writes: per published message. The leader numbers the messages of its shard and sends them through the stream,
 // so every member has each message that a subscriber has got. A proxy resumes from its last number: docs/internals/messages.md.
+// In a single shard, key events are such messages too.
 
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
@@ -9,7 +10,7 @@ import type { ReplicationPort } from '../../ports/replication-port.ts';
 import type { Session } from '../../sessions/session.ts';
 import type { Availability } from '../availability.ts';
 import type { Pushes } from '../notifications/pushes.ts';
-import type { PubSub, SubscriptionKind } from '../notifications/subscriptions.ts';
+import type { Audience, PubSub, SubscriptionKind } from '../notifications/subscriptions.ts';
 import { ANY_DATABASE, type ChangeFeed, Sink } from '../propagation/change-feed.ts';
 import type { DurableReplies } from '../propagation/durable-replies.ts';
 import type { Propagation } from '../propagation/propagation.ts';
@@ -67,6 +68,7 @@ export class NumberedMessages {
   readonly #subscribers: ResumingSubscribers;
   readonly #note = new MessageNote();
   #known: Known | null = null;
+  readonly #direct: Audience = { admits: (session) => !this.#subscribers.all.has(session) };
   /** The last term is this node's, and has not ended. */
   #hasTerm = false;
   /** The state at the last renewal of all positions; null if they are due. */
@@ -105,14 +107,35 @@ export class NumberedMessages {
     text: Uint8Array,
     isNumbered: boolean,
   ): number | null {
-    if (isNumbered) {
-      const admits = (session: Session): boolean => !this.#subscribers.all.has(session);
-      return this.#server.pubsub.publish(sharded, channel, text, { admits });
-    }
+    if (isNumbered) return this.#server.pubsub.publish(sharded, channel, text, this.#direct);
     if (!sharded && !this.#coversChannels) return null;
     // The unit of a paused script may still be withdrawn.
     if (!this.#isLeading || this.#server.availability.isBusy) return null;
     return this.#number(sharded, true, channel, text);
+  }
+
+  /**
+   * Whether key events get numbers. Before the first term no subscriber has a position, so none could ask for them. A primary that is down
+   * still deletes an expired key that a command finds, and its successor may do that again.
+   */
+  get numbersEvents(): boolean {
+    if (this.#known === null) return false;
+    const { durableReplies, replication } = this.#server;
+    return durableReplies !== null && replication?.feed.isActive === true && this.#coversChannels;
+  }
+
+  /** Delivers a key event. `isAlone`: its change belongs to no unit. `isMiss`: it reports no change. */
+  publishEvent(channel: Uint8Array, text: Uint8Array, isAlone: boolean, isMiss: boolean): void {
+    const { pubsub, availability, ports } = this.#server;
+    // A shard with full disks still answers reads, which must not wait for a note.
+    if (this.numbersEvents && (!isMiss || this.#isLeading)) {
+      this.#number(false, isAlone, channel, text);
+      return;
+    }
+    // A replica repeats the events of its leader, where the proxies get them.
+    const isRepeated =
+      availability.isReplica && this.#coversChannels && ports.cluster?.durable?.moves.isInMode;
+    pubsub.publish(false, channel, text, isRepeated ? this.#direct : undefined);
   }
 
   /** The reply to a client's message waits until the members have it. */
@@ -129,6 +152,8 @@ export class NumberedMessages {
     run.add(this.#note.write(head, channel, text));
     this.#feed(this.#note, isAlone);
     const receivers = pubsub.publish(sharded, channel, text, this.#subscribers);
+    // The output of a primary that is down waits only on request.
+    for (const session of this.#subscribers.opened) this.#awaitMembers(session);
     this.#subscribers.close(number);
     if (run.addedBytes - (this.#renewed?.bytes ?? 0) >= RENEWAL_BYTES) this.#renewPositions();
     return receivers;

@@ -40,7 +40,7 @@ export class ResumingSubscribers implements Audience {
   readonly #pubsub: PubSub;
   readonly #pushes: Pushes;
   /** The subscribers that have got the present message. */
-  readonly #opened = new Set<Session>();
+  readonly opened: Set<Session> = new Set();
 
   constructor(pubsub: PubSub, pushes: Pushes) {
     this.#pubsub = pubsub;
@@ -50,8 +50,8 @@ export class ResumingSubscribers implements Audience {
   admits(session: Session): boolean {
     const resumption = this.all.get(session);
     if (resumption !== null) return resumption === undefined;
-    if (!this.#opened.has(session)) {
-      this.#opened.add(session);
+    if (!this.opened.has(session)) {
+      this.opened.add(session);
       this.#pushes.to(session).integer(OPENING);
     }
     return true;
@@ -59,9 +59,9 @@ export class ResumingSubscribers implements Audience {
 
   /** All deliveries of a message are written. */
   close(number: number): void {
-    if (this.#opened.size === 0) return;
-    for (const session of this.#opened) this.#pushes.to(session).integer(number);
-    this.#opened.clear();
+    if (this.opened.size === 0) return;
+    for (const session of this.opened) this.#pushes.to(session).integer(number);
+    this.opened.clear();
   }
 
   /** `position` is null if the messages have no numbers. */

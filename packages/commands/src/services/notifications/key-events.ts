@@ -8,6 +8,8 @@ import { copyOf, latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { Session } from '../../sessions/session.ts';
 import type { WaitingClients } from '../blocking/waiting-clients.ts';
+import type { ChangeFeed } from '../propagation/change-feed.ts';
+import type { Propagation } from '../propagation/propagation.ts';
 import type { UndoLog } from '../propagation/undo-log.ts';
 import type { PubSub } from './subscriptions.ts';
 import type { Tracking } from './tracking.ts';
@@ -63,6 +65,7 @@ export function keyEventClasses(letters: string): number {
 const BY_CLIENT = 1;
 const HAS_EXPIRED = 2;
 const DATABASE_SHIFT = 2;
+const MISS = 'keymiss';
 
 /** Is told of every change, whatever its cause. */
 export interface KeyObserver {
@@ -73,9 +76,18 @@ export interface KeyObserver {
   allEmptied(): void;
 }
 
+/** Delivers events. A durable single shard numbers them, and sends them to its replicas. */
+export interface EventPublisher {
+  readonly numbersEvents: boolean;
+  publishEvent(channel: Uint8Array, text: Uint8Array, isAlone: boolean, isMiss: boolean): void;
+}
+
 /** What {@link KeyEvents} need of the server. */
 export interface KeyEventParts {
   readonly pubsub: PubSub;
+  readonly messages: EventPublisher;
+  readonly feed: ChangeFeed;
+  readonly propagation: Propagation;
   readonly watchedKeys: WatchedKeys;
   readonly tracking: Tracking;
   readonly waiting: WaitingClients;
@@ -93,6 +105,9 @@ export class KeyEvents {
   #arrivingSlots: SlotSet = SlotSet.EMPTY;
 
   readonly #pubsub: PubSub;
+  readonly #messages: EventPublisher;
+  readonly #feed: ChangeFeed;
+  readonly #propagation: Propagation;
   readonly #watched: WatchedKeys;
   readonly #tracking: Tracking;
   readonly #waiting: WaitingClients;
@@ -102,9 +117,15 @@ export class KeyEvents {
   readonly #scratch = new CommandBuffer();
   /** The client whose script or transaction the undo log covers. */
   #deferredBy: Session | null = null;
+  /** See {@link runAlone}. */
+  #isAlone = false;
 
-  constructor({ pubsub, watchedKeys, tracking, waiting, undo }: KeyEventParts) {
+  constructor(parts: KeyEventParts) {
+    const { pubsub, watchedKeys, tracking, waiting, undo } = parts;
     this.#pubsub = pubsub;
+    this.#messages = parts.messages;
+    this.#feed = parts.feed;
+    this.#propagation = parts.propagation;
     this.#watched = watchedKeys;
     this.#undo = undo;
     this.#tracking = tracking;
@@ -234,6 +255,22 @@ export class KeyEvents {
     if (this.#tracking.isActive) this.#tracking.invalidateAll();
   }
 
+  /** Whether a change outside of every unit has to use {@link runAlone}, if its events are of these classes. */
+  needsOwnUnit(kinds: number): boolean {
+    if ((this.classes & kinds) === 0 || this.#isAlone) return false;
+    return this.#messages.numbersEvents && !this.#undo.isOpen && !this.#propagation.isHeld;
+  }
+
+  /** Runs such a change. Replicas get its command and its events as one transaction, so a successor has both or neither. */
+  runAlone(change: () => void): void {
+    this.#isAlone = true;
+    try {
+      this.#feed.sendTogether(change);
+    } finally {
+      this.#isAlone = false;
+    }
+  }
+
   publish(
     database: number,
     bytes: Uint8Array,
@@ -256,16 +293,19 @@ export class KeyEvents {
 
   #publish(database: number, key: Uint8Array, event: string): void {
     const { classes } = this;
-    if (!this.#pubsub.hasReceivers) return;
+    const messages = this.#messages;
+    if (!this.#pubsub.hasReceivers && !messages.numbersEvents) return;
+    const isMiss = event === MISS;
     if ((classes & KeyEventClass.byKey) !== 0) {
       const prefix = `__keyspace@${database}__:`;
       const channel = new Uint8Array(prefix.length + key.length);
       writeLatin1(channel, 0, prefix);
       channel.set(key, prefix.length);
-      this.#pubsub.publish(false, channel, latin1Bytes(event));
+      messages.publishEvent(channel, latin1Bytes(event), this.#isAlone, isMiss);
     }
     if ((classes & KeyEventClass.byEvent) !== 0) {
-      this.#pubsub.publish(false, latin1Bytes(`__keyevent@${database}__:${event}`), key);
+      const channel = latin1Bytes(`__keyevent@${database}__:${event}`);
+      messages.publishEvent(channel, key, this.#isAlone, isMiss);
     }
   }
 }

@@ -76,6 +76,15 @@ export class ChangeFeed {
     if (this.#keys.isActive && (sinks & STORED) !== 0) this.#keys.noteFed(command, true);
   }
 
+  /** The replicas get all that `change` passes to {@link send} as one transaction. */
+  sendTogether(change: () => void): void {
+    const isInUnit = this.#isFraming;
+    this.frameUnit(Sink.replicas);
+    this.#replicas.open();
+    change();
+    if (!isInUnit) this.endUnit();
+  }
+
   /** A note never stands inside a unit. */
   #noteTime(): void {
     const note = this.#isFraming ? null : this.time?.due();
