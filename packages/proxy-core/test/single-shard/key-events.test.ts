@@ -249,6 +249,25 @@ it('direct subscribers get the events of their own node once', () => {
   expect(direct.map(messagesOf)).toEqual(['expired', 'del', 'del'].map(eventsWith));
 });
 
+it('a primary without slots that becomes a replica repeats no event to the proxy', () => {
+  const scene = sceneWith('E$');
+  const { cluster } = scene;
+  const [leader] = cluster.nodes;
+  expect(cluster.call(2, 'CLUSTER', 'RESET', 'HARD')).toBe('OK');
+  cluster.call(2, 'CLUSTER', 'MEET', leader.address, String(leader.port));
+  scene.leader(2);
+  const subscriber = scene.subscriber('SUBSCRIBE __keyevent@0__:set');
+  scene.until(() => scene.info(2, 'pubsub_clients:') === 1);
+  cluster.advance(2000);
+  const resume = scene.pauseProxy();
+  const id = cluster.call(0, 'CLUSTER', 'MYID') as Uint8Array;
+  expect(cluster.call(2, 'CLUSTER', 'REPLICATE', id)).toBe('OK');
+  scene.leader();
+  run(scene.direct(0), 'SET a 1');
+  resume();
+  expect(heard(subscriber)).toEqual(['a']);
+});
+
 it('CONFIG SET through the proxy turns the events on and off, also for the successors', () => {
   const scene = new DurableScene();
   const subscriber = scene.subscriber(EXPIRED);
