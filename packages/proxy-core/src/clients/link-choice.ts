@@ -14,10 +14,10 @@ export function chooseLinks(
 ): boolean {
   const mayChoose = caller.unanswered === 0;
   if (!mayChoose && (!caller.isReading || rule?.kind === 'local')) return true;
-  const { finder, hasDurableWrites } = proxy.cluster;
+  const { finder, health } = proxy.cluster;
   const isPlain = rule === null || rule.kind === 'source' || rule.kind === 'blocking';
   const isPassedOn = isPlain && !isInTransaction;
   const isRead = isPassedOn && ((finder.command?.flags ?? 0) & CommandFlag.readonly) !== 0;
-  if (mayChoose) caller.isReading = isRead && hasDurableWrites;
+  if (mayChoose) caller.isReading = isRead && health.hasDurableShard;
   return mayChoose || isRead;
 }

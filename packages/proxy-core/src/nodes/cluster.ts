@@ -36,11 +36,14 @@ import { MemberNetwork } from './member-network.ts';
 import { addressOf } from './members.ts';
 import { NamedNetwork } from './named-network.ts';
 import { ABOUT_NODE, NodeCommands } from './node-commands.ts';
+import { NodeHealth } from './node-health.ts';
+import type { NodeLink } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
 import type { BrokenLink } from './request-link.ts';
 import { SentScripts } from './sent-scripts.ts';
 import { LARGE_REQUEST_BYTES } from './shared-links.ts';
+import { SILENCE_MS } from './silence-limits.ts';
 import { SlotWatch } from './slot-watch.ts';
 
 /** How often connections are checked. */
@@ -50,10 +53,6 @@ const CHECK_INTERVAL_MS = 1_000;
  * owes nothing to a subscriber or a blocked client.
  */
 const ROUTINE_REFRESH_MS = 3_000;
-/** How long a node may be silent when it does not own the slots of its requests any more. */
-const REPLACED_TIMEOUT_MS = 1_000;
-/** How long a link may take to open while its node answers on other connections. */
-const OPENING_MS_MAX = 2_000;
 /** How often a waiting command looks whether a node is known. */
 const TABLE_CHECK_MS = 10;
 const LEARN_TIMEOUT_MS = 5_000;
@@ -92,8 +91,7 @@ export class Cluster implements LinkHost {
   readonly accesses: Accesses;
   readonly sentScripts: SentScripts = new SentScripts();
   readonly openReceipts: Uint8Array;
-  hasDurableWrites = false;
-  readonly suspectedReads: Map<ClusterNode, RoutedRequest[]> = new Map();
+  readonly health: NodeHealth;
   /** For commands with the rights of the proxy itself. */
   readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */
@@ -115,8 +113,6 @@ export class Cluster implements LinkHost {
   #isStopped = false;
   /** Until this time, unknown commands wait for those of the nodes. */
   #learningEndMs = Number.POSITIVE_INFINITY;
-  /** Nodes that could not be reached, and are being asked again. */
-  readonly #probed: Set<ClusterNode> = new Set();
   /** Nodes whose cluster was checked anew since the last regular check. */
   readonly #rechecked: Set<ClusterNode> = new Set();
   readonly #problems: NodeProblems;
@@ -146,6 +142,17 @@ export class Cluster implements LinkHost {
       },
     });
     this.network = new MemberNetwork(this.namedNetwork, turn, identity);
+    this.health = new NodeHealth({
+      turn,
+      network: this.network,
+      table: this.table,
+      greeting: () => this.accesses.plainGreeting(null),
+      onAnswered: (node) => {
+        node.isReachable = true;
+        this.nodeAnswered(node);
+        this.primaries.compare();
+      },
+    });
     this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
     const { retrySeconds, nodeTimeoutSeconds } = settings;
     this.openReceipts = encodeOpen(retrySeconds + nodeTimeoutSeconds + RECEIPTS_MARGIN_SECONDS);
@@ -184,7 +191,6 @@ export class Cluster implements LinkHost {
       onUpdated: () => this.#updated(),
       onAnswered: (node, members) => {
         this.nodeAnswered(node);
-        this.#excuseSilence(node);
         departures.compare(members);
       },
       onFailed: (node, reason) => this.#problems.report(node, reason),
@@ -288,7 +294,7 @@ export class Cluster implements LinkHost {
   }
 
   linkBroke(link: BrokenLink): void {
-    settleBrokenLink(this, this.#isStopped ? { ...link, ticket: null } : link);
+    settleBrokenLink(this, this.#isStopped ? { ...link, ticket: null, silentSinceMs: null } : link);
   }
 
   slotUnserved(node: ClusterNode): void {
@@ -304,17 +310,6 @@ export class Cluster implements LinkHost {
   nodeAnswered(node: NodeAddress): void {
     this.#problems.clear(node);
     this.#lostPrimaries.answered(node);
-  }
-
-  /** A node that answers a refresh runs no slow command. Its silent links hold replies for its replicas, or are cut. */
-  #excuseSilence({ host, port }: NodeAddress): void {
-    const nowMs = this.time.monotonicMs();
-    for (const { links } of this.accesses.all) {
-      for (const link of links) {
-        const isOfNode = link.node.host === host && link.node.port === port;
-        if (isOfNode && link.hasStalled(nowMs)) link.excusedMs = link.activeMs;
-      }
-    }
   }
 
   /** Why a node cannot be used; with null, why no node is known at all. Null if there is no known reason. */
@@ -392,14 +387,15 @@ export class Cluster implements LinkHost {
     this.#checkLinks();
     const accesses = this.accesses.all;
     const hasClients = accesses.some(({ clientCount }) => clientCount > 0);
-    if (hasClients && nowMs - this.#updatedMs > ROUTINE_REFRESH_MS - CHECK_INTERVAL_MS / 2)
+    // The write of a client that leaves at once has one attempt, so it must not go to a primary that was replaced long ago.
+    const needsTable = hasClients || [...this.#owners].some(({ isReachable }) => !isReachable);
+    if (needsTable && nowMs - this.#updatedMs > ROUTINE_REFRESH_MS - CHECK_INTERVAL_MS / 2)
       this.refresh();
     this.primaries.check(accesses.some(({ pool }) => pool.usesOtherNodes));
     this.checkMode();
     const used = this.#settings.reads === 'primary' ? this.#presentOwners() : this.table.nodes;
-    for (const node of used) {
-      if (!node.isReachable && !this.#probed.has(node)) startTask(this.turn, this.#probe(node));
-    }
+    // Reads and subscriptions avoid a node that cannot be reached, so only a probe shows that it is back.
+    for (const node of used) if (!node.isReachable) this.health.probe(node);
   }
 
   /** Closes connections to nodes that do not answer, or are not needed any more. */
@@ -413,19 +409,10 @@ export class Cluster implements LinkHost {
         // A full synchronization replaces the scripts of a replica.
         if (!primaries.has(link.node)) link.scripts.doubt();
         else link.isOnlyAsked = false;
-        const silentMs = link.waiting > 0 ? nowMs - link.activeMs : 0;
         // A new primary imports its first slot. It is in no table yet, and has not been replaced.
         const isNeeded = link.isOnlyAsked || (reads ? present : primaries).has(link.node);
-        const limitMs = isNeeded ? this.#settings.nodeTimeoutSeconds * 1000 : REPLACED_TIMEOUT_MS;
-        if (silentMs > limitMs) {
-          link.node.isReachable = false;
-          this.linkFailed(link.node, `no reply for ${Math.round(silentMs)} ms`);
-          link.close();
-        } else if (silentMs > OPENING_MS_MAX && link.isLostUnopened) link.close();
-        else if (link.hasStalled(nowMs)) {
-          link.holdBack();
-          this.refresh(link.node);
-        } else if (!present.has(link.node) && link.waiting === 0) link.close();
+        if (link.hasStalled(nowMs)) this.#checkSilence(link, nowMs - link.activeMs, isNeeded);
+        else if (!present.has(link.node) && link.waiting === 0) link.close();
       }
       links.closeIdleSideLinks(nowMs);
       links.forget(present);
@@ -435,18 +422,19 @@ export class Cluster implements LinkHost {
     }
   }
 
-  /** Reads and subscriptions avoid a node that cannot be reached, so only this shows that it is back. */
-  *#probe(node: ClusterNode): Task<void> {
-    this.#probed.add(node);
-    try {
-      const { greeting } = this.accesses.get(OWN_ACCESS);
-      yield* askNode(this.network, node, greeting, [['PING']], CHECK_INTERVAL_MS);
-      node.isReachable = true;
-      this.nodeAnswered(node);
-      this.primaries.compare();
-    } catch (error) {
-      if (!(error instanceof AskError)) throw error;
+  #checkSilence(link: NodeLink, silentMs: number, isNeeded: boolean): void {
+    const { node } = link;
+    const limitMs = isNeeded ? this.#settings.nodeTimeoutSeconds * 1000 : SILENCE_MS.replaced;
+    const isAnswering = this.health.stateInSilence(node, link.activeMs) === 'answering';
+    if (silentMs > limitMs) {
+      node.isReachable = false;
+      this.linkFailed(node, `no reply for ${Math.round(silentMs)} ms`);
+      link.close();
+    } else if (link.isConnecting && isAnswering && silentMs > SILENCE_MS.stuck) link.close();
+    else {
+      link.nudge();
+      this.health.probe(node);
+      this.refresh(node);
     }
-    this.#probed.delete(node);
   }
 }

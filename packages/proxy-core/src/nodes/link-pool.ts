@@ -4,17 +4,12 @@ import type { ClusterNode } from '@slotmesh/router';
 import type { GreetingSource } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
 import { NodeLink } from './node-link.ts';
+import { SILENCE_MS } from './silence-limits.ts';
 
 /** Free connections that are kept for each node. */
 const FREE_MAX = 16;
 /** A connection that was not used for this time is closed. */
 const FREE_TIMEOUT_MS = 60_000;
-/** A living node ends blocked commands itself when it becomes a replica. This is how long it has for that. */
-const REPLACED_TIMEOUT_MS = 2_000;
-/** How long it may take to learn that a node without slots is a primary, which can be importing its first slot. */
-const UNKNOWN_TIMEOUT_MS = 5_000;
-/** How long a node has for the login and for OPEN. The command has not been sent by then, so it goes to a new connection. */
-const START_TIMEOUT_MS = 5_000;
 
 /** The free connections for one protocol. */
 export class LinkPool {
@@ -79,13 +74,13 @@ export class LinkPool {
       const wasOwner = hasOwnedSlots(link.node);
       const sinceMs = !wasOwner && isEmptyPrimary(link.node) ? nowMs : (formerMs ?? nowMs);
       this.#taken.set(link, isPrimary ? null : sinceMs);
-      const limitMs = wasOwner ? REPLACED_TIMEOUT_MS : UNKNOWN_TIMEOUT_MS;
+      const limitMs = wasOwner ? SILENCE_MS.stuck : SILENCE_MS.undecided;
       const isSilent = nowMs - Math.max(sinceMs, link.activeMs) > limitMs;
       const isGone = isSilent || (wasOwner && !link.node.isReachable);
       // A blocked command may be silent for ever, but the commands before it may not.
-      const isStuck = link.isStarting && nowMs - link.activeMs > START_TIMEOUT_MS;
+      const isStuck = link.isStarting && nowMs - link.activeMs > SILENCE_MS.undecided;
       if ((isStuck || (!isPrimary && isGone)) && link.waiting > 0) link.close();
-      else if (link.hasStalled(nowMs) && !link.isBlocked) link.holdBack();
+      else if (link.hasStalled(nowMs) && !link.isBlocked) link.nudge();
     }
     for (const [node, links] of this.#free) {
       const kept = links.filter((link) => {

@@ -4,10 +4,9 @@
 // its own reply then comes inside an array, and a bare error proves that it has not run. Where a node refuses that (the user may not
 // call MULTI, or Redis 7.0 has no memory left to queue a command), the script is sent bare, and is never repeated.
 //
-// When a node has stalled, later requests are held back until it answers. If it never does, they have not run and cannot be the cause, so
-// they can go to its successor. Only empty lines are sent meanwhile: a machine that has restarted answers them with a reset.
-//
-// A write is held back until the node has answered whether it keeps receipts for the link (`link-receipts.ts`).
+// Requests are held back while the link connects, waits for the answer to OPEN (`link-receipts.ts`), or has stalled. If the node never
+// answers, they have not run and cannot be the cause, so they can go to its successor. If it answers, those whose clients have gone are
+// not written. A stalled link sends only empty lines: a machine that has restarted answers them with a reset.
 //
 // A side link carries requests at which the node may close the connection (`shared-links.ts`). It begins with PING, so that a node which
 // refuses one request differs from an address that closes every connection.
@@ -38,8 +37,9 @@ import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
 import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
 import { LinkScripts, runsScript } from './link-scripts.ts';
-import { type LostRequest, type RequestLink, STALL_MS } from './request-link.ts';
+import type { LostRequest, RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
+import { STALL_MS } from './silence-limits.ts';
 
 const MINUS = 0x2d;
 const GREATER = 0x3e;
@@ -63,15 +63,17 @@ const COPIED_BYTES_MAX = 256 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
 const decoder = new TextDecoder();
 
+/** `single` is a side link that has one request in flight at a time. */
+export type LinkKind = 'plain' | 'side' | 'single';
+
+/** Only a link that is `flowing` writes requests. */
+type LinkState = 'connecting' | 'opening' | 'stalled' | 'flowing' | 'closed';
+
 /** A connection to a node. */
 export class NodeLink implements ConnectionHandler, RequestLink {
   readonly node: ClusterNode;
-  /** False as soon as nothing more can be sent. */
-  isOpen = true;
   /** When the node has shown a sign of life, or was sent a request while no other one was waiting. */
   activeMs: number;
-  /** The {@link activeMs} of a silence in which the node has answered elsewhere. No request of this link has stopped it then. */
-  excusedMs = -1;
   /** The link has ended with a write in flight, whose outcome its receipts will show. */
   awaitsReceipts = false;
   readonly scripts: LinkScripts;
@@ -86,10 +88,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   readonly #greeting: Greeting;
   /** Replies to the greeting that are still missing. Requests wait for them. */
   #greetingsMissing: number;
-  #isReady = false;
-  readonly #isSide: boolean;
-  /** Whether the node has closed the connection after it was ready. */
-  #wasDropped = false;
+  #state: LinkState = 'connecting';
+  readonly #kind: LinkKind;
   readonly #batch: BatchReplies = new BatchReplies();
   /** Whether the last entry that was written is the MULTI of a script. */
   #owesExec = false;
@@ -107,9 +107,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** The last requests of the queue, which were not written yet, if {@link Output.writes} is still `#writes`. */
   #unwritten = 0;
   #writes = 0;
-  /** The last entries of the queue, which wait for a sign of life or for the reply to OPEN. Null while nothing has to wait. */
-  #held: LinkEntry[] | null = null;
-  #isOpening = false;
+  /** Requests that wait until the link flows. They follow those of the queue. */
+  #held: PendingRequest[] = [];
   readonly #receipts: LinkReceipts = new LinkReceipts();
 
   constructor(
@@ -117,9 +116,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     node: ClusterNode,
     greeting: Greeting,
     observer: ReplyObserver | null,
-    isSide = false,
+    kind: LinkKind = 'plain',
   ) {
-    this.#isSide = isSide;
+    this.#kind = kind;
     this.#host = host;
     this.#observer = observer;
     this.node = node;
@@ -128,80 +127,121 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.scripts = new LinkScripts(host.sentScripts, greeting.user ?? '', (load) =>
       this.#add(load),
     );
-    this.#greetingsMissing = greeting.replyCount + (isSide ? 1 : 0);
+    this.#greetingsMissing = greeting.replyCount + (this.#isSide ? 1 : 0);
     this.#connection = host.network.connect(node, this);
     this.#output = new Output(host.turn, BLOCKS, this.#connection);
   }
 
+  /** False as soon as nothing more can be sent. */
+  get isOpen(): boolean {
+    return this.#state !== 'closed';
+  }
+
   /** Number of requests without a reply. */
   get waiting(): number {
-    return this.#requests.length;
+    return this.#requests.length + this.#held.length;
   }
 
   /** Whether the node owes a reply, and has been silent for a while. */
   hasStalled(nowMs: number): boolean {
-    return this.waiting > 0 && nowMs - this.activeMs > STALL_MS;
+    return nowMs - this.activeMs > STALL_MS && this.waiting > 0;
+  }
+
+  /** Whether requests wait for the greeting. None was sent, so another link can take them all. */
+  get isConnecting(): boolean {
+    return this.#state === 'connecting';
   }
 
   /** Whether requests wait for the greeting or for OPEN. */
   get isStarting(): boolean {
-    return !this.#isReady || this.#isOpening;
-  }
-
-  /** The link has not opened, although its node has answered on a later one. No request was sent, so another link can take them all. */
-  get isLostUnopened(): boolean {
-    return !this.#isReady && this.excusedMs === this.activeMs;
+    return this.isConnecting || this.#state === 'opening';
   }
 
   /** Whether a command may be silent for ever. */
   get isBlocked(): boolean {
-    return this.#requests.requests().some((request) => (request as PendingRequest).wait !== null);
+    return this.#unanswered().some(({ wait }) => wait !== null);
   }
 
-  /** Sends no further request until the node has sent something. */
-  holdBack(): void {
-    if (!this.#isReady) return;
-    this.#held ??= [];
-    if (this.#output.queuedBytes === 0) this.#output.append(EMPTY_LINE, 0, EMPTY_LINE.length);
+  get #isSide(): boolean {
+    return this.#kind !== 'plain';
+  }
+
+  get #mayWrite(): boolean {
+    return this.#state === 'flowing' && (this.#kind !== 'single' || this.#requests.length === 0);
+  }
+
+  #unanswered(): PendingRequest[] {
+    return [...(this.#requests.requests() as PendingRequest[]), ...this.#held];
+  }
+
+  /** To be called regularly while the link has stalled. */
+  nudge(): void {
+    if (this.isConnecting || this.#output.queuedBytes > 0) return;
+    this.#output.append(EMPTY_LINE, 0, EMPTY_LINE.length);
   }
 
   /** See `RouterEffects.send`. */
   send(request: RoutedRequest, isAsking: boolean): void {
-    const requests = this.#requests;
-    if (requests.length === 0) {
+    const isIdle = this.waiting === 0;
+    if (isIdle) {
       this.activeMs = this.#host.time.monotonicMs();
       // Commands on a connection without an observer may block.
-      this.#isMeasuring = this.#isReady && this.#observer !== null;
+      this.#isMeasuring = !this.isConnecting && this.#observer !== null;
+    } else if (this.#state === 'flowing') {
+      // The time of a first attempt saves reading the clock.
+      const isFirst = (request as PendingRequest).attempts === 1;
+      const nowMs = isFirst ? request.sinceMs : this.#host.time.monotonicMs();
+      if (this.hasStalled(nowMs)) this.#state = 'stalled';
     }
     this.isOnlyAsked = isAsking && this.isOnlyAsked !== false;
-    if (this.#receipts.mustOpen(request)) this.#add(this.#host.openReceipts);
+    const mayWrite = this.#held.length === 0 && this.#mayWrite && !this.#opens(request);
+    if (mayWrite) this.#writeRequest(request as PendingRequest);
+    else this.#held.push(request as PendingRequest);
+  }
+
+  /** Writes OPEN if the request needs it. The request then has to wait. */
+  #opens(request: RoutedRequest): boolean {
+    if (!this.#receipts.mustOpen(request)) return false;
+    this.#add(this.#host.openReceipts);
+    this.#state = 'opening';
+    return true;
+  }
+
+  #writeRequest(request: PendingRequest): void {
     this.scripts.prepare(request);
     const isScript = runsScript(request);
     // After READONLY, a primary that has become a replica would run a script up to its first write, instead of redirecting it.
     const needsPrimary =
       this.#greeting.readsReplicas && !request.isRead && (isScript || request.replyCount > 1);
     if (needsPrimary) this.#add(READWRITE);
-    if (isAsking) this.#add(ASKING);
+    if (request.isAsking) this.#add(ASKING);
     if (isScript && this.#mayUseMulti && !this.#unqueued?.delete(request)) this.#add(MULTI);
     this.#add(request);
     if (needsPrimary) this.#add(READONLY);
   }
 
-  #add(entry: LinkEntry): void {
-    this.#requests.push(entry);
-    if (this.#isReady) this.#writeOrHold(entry);
+  /** Writes the requests that were held. With `hasOpened`, they have waited for the answer to OPEN, so they do not ask again. */
+  #release(nowMs: number, hasOpened: boolean): void {
+    const { router } = this.#host;
+    const held = this.#held;
+    const returned: PendingRequest[] = [];
+    let i = 0;
+    for (; i < held.length && this.#mayWrite; i++) {
+      const request = held[i];
+      if (request.isAbandoned) router.suspend(request);
+      // The request would overtake an earlier one of its client, which was refused or is given back.
+      if (request.lane.isInterrupted) returned.push(request);
+      else if (hasOpened || !this.#opens(request)) this.#writeRequest(request);
+      else break;
+    }
+    this.#held = held.slice(i);
+    for (const request of returned) router.takeBack(nowMs, request);
   }
 
-  #writeOrHold(entry: LinkEntry): void {
-    if (this.#held !== null) {
-      this.#held.push(entry);
-      return;
-    }
+  #add(entry: LinkEntry): void {
+    this.#requests.push(entry);
     this.#number(entry);
     this.#write(entry);
-    if (entry !== this.#host.openReceipts) return;
-    this.#isOpening = true;
-    this.#held = [];
   }
 
   #number(entry: LinkEntry): void {
@@ -237,8 +277,13 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   onOpened(): void {
     const { bytes, replyCount } = this.#greeting;
     if (this.#isSide) this.#connection.write(concatBytes([bytes, PING]));
-    else if (replyCount === 0) this.#becomeReady();
-    else this.#connection.write(bytes);
+    else if (replyCount > 0) this.#connection.write(bytes);
+    else {
+      const nowMs = this.#host.time.monotonicMs();
+      this.#heard(nowMs);
+      this.#becomeReady();
+      this.#release(nowMs, false);
+    }
   }
 
   /** A node that takes a long request is not silent. */
@@ -248,15 +293,18 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   #becomeReady(): void {
-    this.#isReady = true;
+    this.#state = 'flowing';
     this.node.isReachable = true;
     this.#host.nodeAnswered(this.node);
-    // Every request goes once around the ring.
-    for (let i = this.#requests.length; i > 0; i--) {
-      const request = this.#requests.shift();
-      this.#requests.push(request);
-      this.#writeOrHold(request);
+  }
+
+  /** The node has shown a sign of life. */
+  #heard(nowMs: number): void {
+    if (this.hasStalled(nowMs)) {
+      for (const request of this.#unanswered()) this.#host.router.noteOutage(nowMs, request);
     }
+    this.activeMs = nowMs;
+    if (this.#state === 'stalled') this.#state = 'flowing';
   }
 
   onData(chunk: Uint8Array): void {
@@ -265,8 +313,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.#isMeasuring = false;
       this.node.measured(nowMs - this.activeMs);
     }
-    this.activeMs = nowMs;
-    if (!this.#isOpening) this.#release();
+    this.#heard(nowMs);
+    const wasOpening = this.#state === 'opening';
     const replies = this.#replies;
     replies.push(chunk);
     const { turn } = this.#host;
@@ -289,6 +337,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
           this.#read(nowMs, bytes, start, end);
         }
       }
+      if (this.#held.length > 0 && this.#mayWrite) this.#release(nowMs, wasOpening);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.#fail(error.message);
@@ -297,17 +346,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     }
   }
 
-  #release(): void {
-    const held = this.#held;
-    if (held === null) return;
-    this.#held = null;
-    for (const entry of held) this.#writeOrHold(entry);
-  }
-
   /** Passes a long reply on as it is. Returns false if the link has to look at it. */
   #readParts(nowMs: number, parts: readonly Uint8Array[]): boolean {
     const type = parts[0][0];
-    if (!this.#isReady || this.waiting === 0 || type === MINUS || type === GREATER) return false;
+    if (this.#requests.length === 0 || type === MINUS || type === GREATER) return false;
     const { first } = this.#requests;
     if (first instanceof Uint8Array || this.#isInScript || first.replyCount > 1) return false;
     this.#requests.shift();
@@ -344,11 +386,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   #opened(bytes: Uint8Array, start: number, end: number): void {
     this.#receipts.opened(bytes, start, end);
-    this.#host.hasDurableWrites = this.#receipts.isDurable;
-    this.#isOpening = false;
-    // A held write would overtake an earlier command of its client that the node has refused. On a new link they keep their order.
-    if (this.#receipts.ticket !== null && this.#held?.some(followsRefusal)) this.retire();
-    else this.#release();
+    this.#host.health.noteDurable(this.node, this.#receipts.isDurable);
+    this.#state = 'flowing';
   }
 
   /** The first error of a batch counts, or else its last reply. */
@@ -399,7 +438,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.#unqueued ??= new WeakSet();
       this.#unqueued.add(request);
       this.scripts.answered(request, firstError, 0, firstError.length);
-      this.#host.router.lost(nowMs, request, false);
+      this.#host.router.linkRefused(nowMs, request, firstError, 0, firstError.length);
     } else {
       const cause = causeOf(firstError);
       this.#replied(nowMs, request, cause, 0, cause.length);
@@ -444,8 +483,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#receipts.answered(request, end - start);
     if (bytes[start] === MINUS && lacksReceipts(bytes, start)) {
       this.#receipts.refused();
-      // Only the link's ticket is outdated, so the next attempt needs no long pause.
-      if (this.#receipts.ticket !== null) (request as PendingRequest).attempts = 1;
+      // Only the link's last OPEN is outdated, unless the node has refused that too.
+      if (!this.#receipts.refusesWrites && this.#mayWait(request, bytes, start)) {
+        this.#host.router.linkRefused(nowMs, request, bytes, start, end);
+        return;
+      }
     }
     if (bytes[start] === MINUS && this.#mayWait(request, bytes, start)) {
       this.#host.router.writeRefused(nowMs, request, bytes, start, end);
@@ -497,9 +539,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
    * shows that.
    */
   #ended(reason: string): void {
-    this.#wasDropped = this.#isReady;
-    if (this.#isReady && (this.#isSide || this.#greeting.onRefused !== undefined)) this.close();
-    else this.#fail(reason);
+    const wasReady = !this.isConnecting;
+    if (wasReady && (this.#isSide || this.#greeting.onRefused !== undefined)) this.#end(true);
+    else this.#fail(reason, wasReady);
   }
 
   /**
@@ -510,14 +552,13 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const timer = this.#host.time.after(HALF_CLOSED_MS_MAX, () => this.close());
     this.#halfClosed = { timer, onClosed };
     const isWritten = this.#unwrittenCount === 0 && this.#output.queuedBytes === 0;
-    const isSent = this.#isReady && this.waiting > 0 && isWritten;
+    const isSent = this.#held.length === 0 && this.waiting > 0 && isWritten;
     if (isSent && this.#connection.halfClose !== undefined) this.#connection.halfClose();
     else this.close();
   }
 
   get #unwrittenCount(): number {
-    const buffered = this.#output.writes === this.#writes ? this.#unwritten : 0;
-    return buffered + (this.#held?.length ?? 0);
+    return this.#output.writes === this.#writes ? this.#unwritten : 0;
   }
 
   /** Closes the connection, which no client waits for. The node can forget its receipts. */
@@ -528,41 +569,37 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.close();
       return;
     }
-    this.isOpen = false;
+    this.#state = 'closed';
     this.#connection.write(END_RECEIPTS);
     this.#connection.end();
   }
 
   /** Closes the connection. Requests without a reply get `reply`. Without one they get their receipt, are sent again, or fail. */
   close(reply?: Uint8Array): void {
+    this.#end(false, reply);
+  }
+
+  #end(isClosedByNode: boolean, reply?: Uint8Array): void {
     if (!this.isOpen) return;
-    this.isOpen = false;
+    this.#state = 'closed';
     this.#connection.destroy();
     this.#halfClosed?.timer.cancel();
-    const requests = this.#requests;
-    const { router, time } = this.#host;
-    const isToBlame = this.#isSide && requests.requests().length === 1;
-    const isExcused = this.excusedMs === this.activeMs;
-    const hasStalled = this.hasStalled(time.monotonicMs()) && !isExcused;
-    // A limit closes a connection at once. A node that has answered elsewhere meanwhile was holding the reply.
-    const wasDropped = this.#wasDropped && !(isToBlame && isExcused);
-    const lost = this.#takeRequests();
-    const { ticket } = this.#receipts;
-    this.awaitsReceipts = ticket !== null && lost.some((one) => one.wasSent && !one.request.isRead);
+    const nowMs = this.#host.time.monotonicMs();
+    const silentSinceMs = this.hasStalled(nowMs) ? this.activeMs : null;
+    const isAlone = this.#isSide && this.#requests.requests().length === 1;
+    const requests = this.#takeRequests();
+    const { ticket, refusesWrites } = this.#receipts;
+    const hasWrite = requests.some(({ wasSent, request }) => wasSent && !request.isRead);
+    this.awaitsReceipts = ticket !== null && hasWrite;
     if (!this.awaitsReceipts) this.#halfClosed?.onClosed();
-    this.#host.linkBroke({
-      node: this.node,
-      hasStalled,
-      requests: lost,
-      ticket,
-      refusesWrites: this.#receipts.refusesWrites,
-      report: ({ request, wasSent }) => {
-        const nowMs = time.monotonicMs();
-        if (reply !== undefined) router.executed(nowMs, request, reply, 0, reply.length);
-        else if (wasSent && wasDropped) router.dropped(nowMs, request, isToBlame, hasStalled);
-        else router.lost(nowMs, request, wasSent, hasStalled);
-      },
-    });
+    if (reply !== undefined) {
+      const { router } = this.#host;
+      for (const { request } of requests) router.executed(nowMs, request, reply, 0, reply.length);
+      return;
+    }
+    const closing = isClosedByNode ? (isAlone ? 'alone' : 'shared') : 'none';
+    const { node } = this;
+    this.#host.linkBroke({ node, silentSinceMs, closing, requests, ticket, refusesWrites });
   }
 
   #takeRequests(): LostRequest[] {
@@ -570,23 +607,21 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const unwritten = this.#unwrittenCount;
     const lost: LostRequest[] = [];
     for (let isWrapped = this.#isInScript; requests.length > 0; ) {
-      const wasSent = this.#isReady && requests.length > unwritten;
-      const request = requests.shift();
+      const wasSent = requests.length > unwritten;
+      const request = requests.shift() as PendingRequest | Uint8Array;
       if (!(request instanceof Uint8Array)) lost.push({ request, wasSent, isWrapped });
       isWrapped = request === MULTI;
     }
+    for (const request of this.#held.splice(0))
+      lost.push({ request, wasSent: false, isWrapped: false });
     return lost;
   }
 
-  #fail(reason: string): void {
-    if (this.#halfClosed !== null) this.close();
+  #fail(reason: string, isClosedByNode = false): void {
+    if (this.#halfClosed !== null) this.#end(isClosedByNode);
     if (!this.isOpen) return;
     this.node.isReachable = false;
-    this.close();
+    this.#end(isClosedByNode);
     this.#host.linkFailed(this.node, reason);
   }
-}
-
-function followsRefusal(entry: LinkEntry): boolean {
-  return !(entry instanceof Uint8Array) && (entry as PendingRequest).lane.isOrderAtRisk;
 }

@@ -1,9 +1,7 @@
 // Where requests go, and who hears of their replies.
 
 import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
-
-/** A node that owes a reply and has been silent for this long has stalled. */
-export const STALL_MS = 500;
+import type { Loss, PendingRequest } from '@slotmesh/router/internal';
 
 /** A connection to a node, or something in its place. */
 export interface RequestLink {
@@ -16,7 +14,7 @@ export const NO_LINK: RequestLink = { send: () => undefined };
 
 /** A request without a reply. */
 export interface LostRequest {
-  readonly request: RoutedRequest;
+  readonly request: PendingRequest;
   /** False if no byte of it was written. */
   readonly wasSent: boolean;
   /** It is a script between MULTI and EXEC. */
@@ -26,14 +24,13 @@ export interface LostRequest {
 /** A connection that has ended with unanswered requests. */
 export interface BrokenLink {
   readonly node: ClusterNode;
-  /** The node was silent, and has not answered elsewhere. */
-  readonly hasStalled: boolean;
+  /** Null unless the link had stalled. */
+  readonly silentSinceMs: number | null;
+  readonly closing: Loss['closing'];
   /** In the order in which they were sent. */
   readonly requests: readonly LostRequest[];
   /** Null if the link had no receipts, or nobody waits for them. */
   readonly ticket: string | null;
   /** The node has announced that it runs none of the writes. */
   readonly refusesWrites: boolean;
-  /** Tells the router that a request has lost its connection. */
-  readonly report: (lost: LostRequest) => void;
 }

@@ -2,12 +2,14 @@
 //
 // A node closes a connection that exceeds one of its limits, and the writes of other clients on it would fail. So two kinds of requests
 // take side links instead. A large one has a link to itself. Reads that were lost when the node closed a connection share one, where
-// they can harm only other reads, which are repeated.
+// they can harm only other reads, which are repeated. Requests that may have stopped two nodes share another, and take turns on it. So
+// the next silence shows which of them is to blame.
 //
 // A shard with durable writes holds the reply to a write, and with it all later replies of its connection. So each shared link has a twin
 // for the clients that are only reading.
 
 import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
+import type { PendingRequest } from '@slotmesh/router/internal';
 import type { GreetingSource } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
 import { NodeLink } from './node-link.ts';
@@ -23,7 +25,7 @@ export class SharedLinks {
   readonly #source: GreetingSource;
   readonly #linksPerNode: number;
   readonly #firstSide: number;
-  /** The shared links, their twins, the side link for reads, and those for large requests. */
+  /** The shared links, their twins, the side link for reads, that for suspects, and those for large requests. */
   readonly #byNode: Map<ClusterNode, NodeLink[]> = new Map();
 
   constructor(host: LinkHost, source: GreetingSource, linksPerNode: number) {
@@ -38,10 +40,12 @@ export class SharedLinks {
   }
 
   /** For a request that the router sends alone. */
-  sideLinkTo(node: ClusterNode, { start, end }: RoutedRequest): NodeLink {
+  sideLinkTo(node: ClusterNode, request: RoutedRequest): NodeLink {
+    const { start, end, repetition } = request as PendingRequest;
+    if (repetition === 'repeatSingly') return this.#linkAt(node, this.#firstSide + 1);
     if (end - start < LARGE_REQUEST_BYTES) return this.#linkAt(node, this.#firstSide);
     const links = this.#byNode.get(node) ?? [];
-    let index = this.#firstSide + 1;
+    let index = this.#firstSide + 2;
     while (links[index]?.isOpen && links[index].waiting > 0) index++;
     return this.#linkAt(node, index);
   }
@@ -56,8 +60,9 @@ export class SharedLinks {
     if (link === undefined || !link.isOpen) {
       const { greeting } = this.#source;
       const observer = greeting.isUnobserved ? null : this.#host.metrics.observerFor(node);
-      const isSide = index >= this.#firstSide;
-      link = new NodeLink(this.#host, node, greeting, observer, isSide);
+      const sideKind = index === this.#firstSide + 1 ? 'single' : 'side';
+      const kind = index < this.#firstSide ? 'plain' : sideKind;
+      link = new NodeLink(this.#host, node, greeting, observer, kind);
       links[index] = link;
     }
     return link;

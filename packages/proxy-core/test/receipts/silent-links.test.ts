@@ -64,7 +64,7 @@ it('does not blame a read for two replaced primaries that answer as soon as its 
 });
 
 it.each([
-  ['XREAD BLOCK 0 STREAMS events $', 1],
+  ['XREAD BLOCK 0 STREAMS events $', 0],
   ['BLPOP jobs 0', 0],
 ])('20 broken links that were blocked in %s cost %i PING', (line, expected) => {
   const scene = durableShard();

@@ -2,6 +2,7 @@
 
 export { readCommands } from '../commands/learned-commands.ts';
 export type { PendingRequest } from '../order/lane.ts';
-export { LOST } from '../order/request-router.ts';
+export { LOST, OUTAGE_MS } from '../order/request-router.ts';
+export type { Loss, Suspicion } from '../order/verdict.ts';
 export { hazardOf } from '../redirections/hazard.ts';
 export { readMemberList } from '../slots/member-list.ts';

@@ -4,16 +4,24 @@ import type { Command } from '@slotmesh/command-table';
 import type { Hazard } from '../redirections/hazard.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
 import { ReplyPlace, ReplyQueue, type WriteReply } from './reply-queue.ts';
+import type { Loss, Repetition } from './verdict.ts';
 
-const NO_NODES: readonly ClusterNode[] = [];
+export const NO_LOSSES: readonly Loss[] = [];
 
 /** A client of a `RequestRouter`. */
 export class RoutedClient extends ReplyQueue {
   /**
-   * Set this when the client has disconnected. Its commands still follow redirections at once, but those that would have to
-   * wait for another attempt fail: much later they could undo newer writes, or take an element that nobody receives.
+   * Set this when the client has disconnected. Its commands still follow redirections, but those that were lost or have waited for
+   * an outage fail: they could undo newer writes, or take an element that nobody receives.
    */
   hasLeft = false;
+  /**
+   * Set this when the client has closed its side of the connection. It has probably left, so its writes are treated as after
+   * {@link hasLeft}. It may still read, so its reads are repeated. @internal
+   */
+  hasFinished = false;
+  /** The requests that the client has sent up to this time have waited for an outage. @internal */
+  outageMs: number = Number.NEGATIVE_INFINITY;
   /** Set this if no replica may serve the client, whatever `RouterOptions.reads` says. */
   needsPrimary = false;
   /** Most clients have one lane at a time, and a field is much faster than the map. */
@@ -90,16 +98,9 @@ export class PendingRequest extends ReplyPlace {
   needsPrimary = false;
   /** Whether the last attempt was sent while no other request of the lane was in flight, and none may follow before its reply. */
   isAlone = false;
-  /** The node that has closed the connection of an attempt, and how often no other request can have been the cause. */
-  droppedBy: ClusterNode | null = null;
-  blameCount = 0;
-  /** The nodes that have fallen silent while they had this request, each once. */
-  silentNodes: readonly ClusterNode[] = NO_NODES;
-  /** The request may be repeated only at those nodes. */
-  isBound = false;
-  /** Set by `RequestRouter.clear`, for the loss that is reported next; and how often that has happened. */
-  isCleared = false;
-  clearedCount = 0;
+  /** Its attempts that got no reply, and what `verdictOf` has made of them. */
+  losses: readonly Loss[] = NO_LOSSES;
+  repetition: Repetition = 'repeat';
   /** For the caller: the number of its last command on its connection. */
   linkNumber = 0;
   nextInLane: PendingRequest | null = null;
@@ -111,6 +112,12 @@ export class PendingRequest extends ReplyPlace {
     this.lane = lane;
     this.slot = lane.slot;
     this.bytes = bytes;
+  }
+
+  /** It must not be sent: its client has gone, and it has waited for an outage. The client may have written newer values meanwhile. */
+  get isAbandoned(): boolean {
+    const { hasLeft, hasFinished, outageMs } = this.client;
+    return (hasLeft || (hasFinished && !this.isRead)) && this.sinceMs <= outageMs;
   }
 }
 
@@ -133,8 +140,6 @@ export class Lane {
    */
   isInterrupted = false;
   retryMs = 0;
-  /** Whether `retryMs` was later than the refusal. */
-  isDelayed = false;
   /** The time of the first refusal or loss since the lane last made progress. Null if there was none. */
   stuckSinceMs: number | null = null;
   /** Whether a refused request must not be executed after one that is in flight. */

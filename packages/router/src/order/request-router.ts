@@ -12,12 +12,10 @@
 // - ASK for a command with one key. The node does not have this key, but it has executed the later one, which therefore
 //   concerns other keys.
 //
-// A node closes a connection that exceeds one of its limits, and all requests on it are lost. So a large request, and a read that was
-// lost in this way, go alone in their lane. The caller can then give them another connection without changing the order.
+// A node closes a connection that exceeds one of its limits, and all requests on it are lost. So a large request, and some that were
+// lost, go alone in their lane. The caller can then give them another connection without changing the order.
 //
-// A caller that can find out whether a lost write has run suspends its lane meanwhile, and then reports its reply or clears it.
-//
-// A command that may have stopped its node is not repeated: see `hazard.ts`.
+// After a broken connection the caller suspends the lanes, gathers the facts, and settles each request: see `verdict.ts`.
 //
 // Inputs are methods and effects are calls, because objects for them would be allocated for each command.
 
@@ -29,7 +27,7 @@ import { ReplyMerger } from '../commands/reply-merger.ts';
 import type { Route } from '../commands/slot-finder.ts';
 import type { SplitCommand } from '../commands/split-command.ts';
 import { RouterError } from '../errors.ts';
-import { hazardOf, mayHaveStoppedNode, mayHaveStoppedTwo } from '../redirections/hazard.ts';
+import { hazardOf } from '../redirections/hazard.ts';
 import { beginsWith, type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
@@ -44,19 +42,26 @@ import type {
   RouterEffects,
   RouterOptions,
 } from './contract.ts';
-import { type Lane, PendingRequest, type RoutedClient } from './lane.ts';
+import { type Lane, NO_LOSSES, PendingRequest, type RoutedClient } from './lane.ts';
+import {
+  hasClosedFor,
+  type Loss,
+  verdictOf,
+  wasSilentWith,
+  withoutClosingsAlone,
+} from './verdict.ts';
 
 const MINUS = 0x2d;
 /** A blocking command that is refused later than this has waited in the node, so its earlier attempts no longer count. */
 const BLOCKED_MS_MIN = 250;
-/**
- * A read fails when a node has closed a connection this often in a row on which it was the only request. A limit does that every time.
- * A node that crashes or loses its lead does it once, and then refuses the read or the connection.
- */
-const BLAMES_MAX = 4;
+/** A request that gets no service for this long has met an outage. Clients give up after a second or so. */
+export const OUTAGE_MS = 500;
+/** Attempts beyond these do not lengthen the delay after a refusal that concerns only the connection. */
+const LINK_ATTEMPTS_COUNTED = 3;
 /** The error for a write whose connection broke. */
 export const LOST = 'ERR connection to the node lost, the command may have been executed';
 const BLAMED = `${LOST}. It is not repeated, because it may have stopped the node`;
+const ABANDONED = 'TRYAGAIN the client has left';
 /** The cursor of one node means something else at another. */
 const HAS_CURSOR: ReadonlySet<string | undefined> = new Set(['hscan', 'sscan', 'zscan']);
 const encoder = new TextEncoder();
@@ -192,7 +197,7 @@ export class RequestRouter {
       return;
     }
     pending.lane.inFlight--;
-    pending.blameCount = 0;
+    if (pending.losses.length > 0) pending.losses = withoutClosingsAlone(pending.losses);
     if (refusal !== null) this.#refused(nowMs, pending, refusal, bytes, start, end);
     this.#advance(nowMs, pending.lane);
   }
@@ -212,6 +217,24 @@ export class RequestRouter {
     if (pending.wait === null) lane.stuckSinceMs ??= pending.sinceMs;
     this.#refused(nowMs, pending, 'clusterDown', bytes, start, end);
     this.#advance(nowMs, lane);
+  }
+
+  /** Like {@link replied}, for an error that concerns only the connection. The shard serves, so the next attempt follows soon. @internal */
+  linkRefused(
+    nowMs: number,
+    request: RoutedRequest,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
+    const pending = request as PendingRequest;
+    pending.lane.inFlight--;
+    pending.attempts = Math.min(pending.attempts, LINK_ATTEMPTS_COUNTED);
+    forgetAttemptsIfBlocked(nowMs, pending);
+    // The reason `ask` has the delays of a redirection, and does not renew the patience after an outage.
+    pending.wasUnserved = false;
+    if (!this.#postpone(nowMs, pending, 'ask')) this.#answer(pending, bytes, start, end);
+    this.#advance(nowMs, pending.lane);
   }
 
   /**
@@ -266,20 +289,8 @@ export class RequestRouter {
     isToBlame: boolean,
     hasStalled: boolean = false,
   ): void {
-    const pending = request as PendingRequest;
-    const { lane } = pending;
-    if (pending.droppedBy !== lane.node) pending.blameCount = 0;
-    pending.droppedBy = lane.node;
-    if (!isToBlame || ++pending.blameCount < BLAMES_MAX) {
-      this.#lose(nowMs, pending, true, hasStalled);
-      return;
-    }
-    lane.inFlight--;
-    this.#fail(
-      pending,
-      `ERR the node of slot ${lane.slot} closes the connection at this command: check its client-output-buffer-limit, client-query-buffer-limit and maxmemory-clients`,
-    );
-    this.#advance(nowMs, lane);
+    const loss = plainLoss(request, true, hasStalled);
+    this.settle(nowMs, request, { ...loss, closing: isToBlame ? 'alone' : 'shared' });
   }
 
   /**
@@ -289,66 +300,64 @@ export class RequestRouter {
    * Set `hasStalled` if the node had fallen silent before. Any request that it had may be the cause, so a read can fail: see `Hazard`.
    */
   lost(nowMs: number, request: RoutedRequest, wasSent: boolean, hasStalled: boolean = false): void {
-    const pending = request as PendingRequest;
-    pending.blameCount = 0;
-    this.#lose(nowMs, pending, wasSent, hasStalled);
+    this.settle(nowMs, request, plainLoss(request, wasSent, hasStalled));
   }
 
-  /** The connection of a request broke, and its outcome is reported later. Its lane sends nothing until then. @internal */
+  /** The lane of the request sends nothing until the request is settled or taken back. @internal */
   suspend(request: RoutedRequest): void {
     (request as PendingRequest).lane.isInterrupted = true;
   }
 
-  /** The request has had no effect, so it may be repeated like a read. Call {@link lost} or {@link dropped} next. @internal */
-  clear(request: RoutedRequest): void {
-    const pending = request as PendingRequest;
-    pending.isCleared = true;
-    pending.clearedCount++;
-  }
-
-  /** The node has turned out to be alive, so its silence does not count against a read. @internal */
-  excuse(request: RoutedRequest, node: ClusterNode): void {
-    const pending = request as PendingRequest;
-    if (!pending.isRead) return;
-    pending.silentNodes = pending.silentNodes.filter((one) => !one.isSameAs(node));
-    pending.isBound &&= mayHaveStoppedNode('slow', pending.silentNodes.length);
-  }
-
-  #lose(nowMs: number, pending: PendingRequest, wasSent: boolean, hasStalled: boolean): void {
-    const { lane, isRead, command, isCleared } = pending;
-    pending.isCleared = false;
+  /** The caller has not written the request, and gives it back. @internal */
+  takeBack(nowMs: number, request: RoutedRequest): void {
+    const { lane } = request as PendingRequest;
+    lane.isInterrupted = true;
     lane.inFlight--;
-    this.#effects.refresh(lane.node ?? undefined);
-    if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
-    const hazard = command === null ? pending.hazard : hazardOf(command);
-    if (wasSent && hasStalled) this.#noteSilence(pending, isCleared);
-    const stallCount = pending.silentNodes.length;
-    const isSuspect =
-      isCleared || (pending.clearedCount > 0 && hazard !== 'crash')
-        ? mayHaveStoppedTwo(hazard, stallCount, pending.clearedCount)
-        : mayHaveStoppedNode(hazard, stallCount);
-    // A second silent node of a durable shard may only have waited for its replicas. Repeating a read there endangers no successor.
-    const mayStay = hazard === 'slow' && pending.clearedCount > 0;
-    if (isSuspect && mayStay) pending.isBound = true;
-    if (wasSent && !isRead && !isCleared) {
-      this.#failOvertaken(lane, pending);
-      this.#fail(pending, LOST);
-    } else if (wasSent && isSuspect && !mayStay) {
-      this.#fail(pending, BLAMED);
-    } else if (!this.#postpone(nowMs, pending, 'noReply')) {
-      const cause = causeOf(this.#effects.obstacle?.(lane.node));
-      this.#fail(pending, `CLUSTERDOWN the node of slot ${lane.slot} cannot be reached${cause}`);
+    this.#advance(nowMs, lane);
+  }
+
+  /** The request waits for an outage, as do all that its client has sent so far. @internal */
+  noteOutage(nowMs: number, { client }: RoutedRequest): void {
+    client.outageMs = Math.max(client.outageMs, nowMs);
+  }
+
+  /** The connection of a request broke, and these are all the facts. Settle the requests of a lane in their order. @internal */
+  settle(nowMs: number, lostRequest: RoutedRequest, loss: Loss): void {
+    const request = lostRequest as PendingRequest;
+    const { lane, isRead, command } = request;
+    if (loss.effect !== 'unsent') forgetAttemptsIfBlocked(nowMs, request);
+    this.noteOutage(nowMs, request);
+    request.losses = [...request.losses, loss];
+    const hazard = command === null ? request.hazard : hazardOf(command);
+    const { isAbandoned, losses } = request;
+    const verdict = verdictOf({ isRead, hazard, isAbandoned, losses });
+    if (verdict === 'reply') {
+      const reply = loss.effect as Uint8Array;
+      this.executed(nowMs, request, reply, 0, reply.length);
+      return;
+    }
+    lane.inFlight--;
+    this.#effects.refresh(loss.node);
+    if (verdict === 'drop') this.#drop(request);
+    else if (verdict === 'failBlamed') this.#fail(request, BLAMED);
+    else if (verdict === 'failAtLimit') this.#fail(request, limitError(lane));
+    else if (verdict === 'failUnknown') {
+      this.#failOvertaken(lane, request);
+      this.#fail(request, LOST);
+    } else {
+      request.repetition = verdict;
+      if (!this.#postpone(nowMs, request, 'noReply')) {
+        const cause = causeOf(this.#effects.obstacle?.(loss.node));
+        this.#fail(request, `CLUSTERDOWN the node of slot ${lane.slot} cannot be reached${cause}`);
+      }
     }
     this.#advance(nowMs, lane);
   }
 
-  /** A write is cleared only after its shard has answered. So a node that is still the primary then has survived that write. */
-  #noteSilence(request: PendingRequest, isCleared: boolean): void {
-    const { node } = request.lane;
-    if (node === null || wasSilentWith(request, node)) return;
-    const primary = this.#table.shardOf(request.slot)?.primary;
-    if (isCleared && !request.isRead && primary?.isSameAs(node)) return;
-    request.silentNodes = [...request.silentNodes, node];
+  /** No later write of the client runs either, because it may rely on this one. */
+  #drop(request: PendingRequest): void {
+    request.client.outageMs = Number.POSITIVE_INFINITY;
+    this.#fail(request, ABANDONED);
   }
 
   /** The time of the last `wake` effect has come. */
@@ -376,15 +385,16 @@ export class RequestRouter {
       lane.isOrderAtRisk = false;
       lane.isCareful = true;
       lane.next = lane.first;
-      if (lane.client.hasLeft && lane.isDelayed) {
-        while (lane.first !== null) this.#fail(lane.first, 'TRYAGAIN the client has left');
-      }
     }
     while (lane.next !== null && !lane.isInterrupted && !(lane.isCareful && lane.inFlight > 0)) {
       const request = lane.next;
+      if (request.isAbandoned) {
+        this.#drop(request);
+        continue;
+      }
       const node = request.askNode ?? this.#nodeFor(request);
       const isAlone =
-        request.end - request.start >= this.#aloneBytesMin || request.droppedBy === node;
+        request.end - request.start >= this.#aloneBytesMin || isSetAside(request, node);
       // Requests in flight on two connections could be executed in any order.
       if (node !== null && lane.inFlight > 0 && (isAlone || node !== lane.node)) return;
       lane.next = request.nextInLane;
@@ -396,7 +406,7 @@ export class RequestRouter {
           const cause = causeOf(obstacle);
           this.#fail(request, `CLUSTERDOWN no node is known for slot ${lane.slot}${cause}`);
         }
-      } else if (request.isBound && !wasSilentWith(request, node)) {
+      } else if (request.repetition === 'repeatThere' && !wasSilentWith(request.losses, node)) {
         this.#fail(request, BLAMED);
       } else if (request.wait !== null && !prepareBlocking(nowMs, request)) {
         this.#fail(
@@ -465,6 +475,8 @@ export class RequestRouter {
     const isRecovery = isRedirection && request.wasUnserved;
     request.wasUnserved = !isRedirection;
     const waitedMs = isRecovery ? 0 : nowMs - Math.max(sinceMs, lane.stuckSinceMs);
+    const isServed = isRedirection || reason === 'tryAgain';
+    if (!isServed || waitedMs > OUTAGE_MS) this.noteOutage(nowMs, request);
     const delayMs = this.#retries.delayMs(reason, attempts, waitedMs);
     if (delayMs === null) return false;
     request.needsPrimary = true;
@@ -472,7 +484,6 @@ export class RequestRouter {
     if (!isForOtherKeys(request)) lane.isOrderAtRisk = true;
     if (request !== lane.first) return true;
     lane.retryMs = nowMs + delayMs;
-    lane.isDelayed = delayMs > 0;
     const { nextMs } = this.#alarms;
     if (delayMs > 0) this.#alarms.add(lane.retryMs, lane);
     if (this.#alarms.nextMs < nextMs) this.#effects.wake(this.#alarms.nextMs);
@@ -504,8 +515,24 @@ export class RequestRouter {
   }
 }
 
-function wasSilentWith({ silentNodes }: PendingRequest, node: ClusterNode): boolean {
-  return silentNodes.some((one) => one.isSameAs(node));
+/** The facts that a caller has without receipts and without asking the node. */
+function plainLoss(request: RoutedRequest, wasSent: boolean, hasStalled: boolean): Loss {
+  return {
+    node: (request as PendingRequest).lane.node as ClusterNode,
+    effect: wasSent ? 'unknown' : 'unsent',
+    isDurable: false,
+    closing: 'none',
+    suspicion: wasSent && hasStalled ? 'sole' : 'none',
+  };
+}
+
+function isSetAside({ repetition, losses }: PendingRequest, node: ClusterNode | null): boolean {
+  if (repetition === 'repeat' || node === null) return false;
+  return repetition === 'repeatSingly' || hasClosedFor(losses, node);
+}
+
+function limitError({ slot }: Lane): string {
+  return `ERR the node of slot ${slot} closes the connection at this command: check its client-output-buffer-limit, client-query-buffer-limit and maxmemory-clients`;
 }
 
 /** Whether a refused request may not be executed after a later one. */
@@ -551,6 +578,8 @@ function prepareBlocking(nowMs: number, request: PendingRequest): boolean {
 function forgetAttemptsIfBlocked(nowMs: number, request: PendingRequest): void {
   if (nowMs - (request.wait?.sentMs ?? nowMs) < BLOCKED_MS_MIN) return;
   request.attempts = 1;
+  request.losses = NO_LOSSES;
+  request.repetition = 'repeat';
   request.lane.stuckSinceMs = null;
 }
 

@@ -16,17 +16,6 @@ export type Hazard = 'none' | 'slow' | 'stall' | 'crash';
 /** Modules that are part of the servers. */
 const BUILT_IN_MODULES = /^(json|bf)\./;
 
-/** Whether a read whose connection broke must not be repeated. `stallCount`: how often a node has fallen silent with it. */
-export function mayHaveStoppedNode(hazard: Hazard, stallCount: number): boolean {
-  if (hazard === 'none') return false;
-  return hazard === 'crash' || stallCount > (hazard === 'slow' ? 1 : 0);
-}
-
-/** The same where a shard with durable writes has lost the command, which gets a second attempt. `lossCount`: how often it was lost. */
-export function mayHaveStoppedTwo(hazard: Hazard, stallCount: number, lossCount: number): boolean {
-  return hazard !== 'none' && (hazard === 'crash' ? lossCount : stallCount) > 1;
-}
-
 /** What the command can do to a node. Writes count as harmless, except scripts and those of extensions. */
 export function hazardOf({ flags, facts, fullName }: Command): Hazard {
   // The command of an extension that runs others lacks the flag `module`.

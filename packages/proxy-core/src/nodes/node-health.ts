@@ -1,0 +1,128 @@
+// What the proxy knows about the life of each node. One probe for each node serves all its links.
+
+import { ReplyError } from '@slotmesh/resp';
+import type { ClusterNode, SlotTable } from '@slotmesh/router';
+import type { HostNetwork } from '../runtime/host.ts';
+import { startTask, type Task, waitFor } from '../runtime/task.ts';
+import type { Turn } from '../runtime/turn.ts';
+import { AskError, askNode } from './ask-node.ts';
+import type { Greeting } from './greeting.ts';
+import { SILENCE_MS, STALL_MS } from './silence-limits.ts';
+
+/** What a probe has found. `busy`: the node runs a script. `silent`: it has not answered, or cannot be reached. */
+export type NodeState = 'answering' | 'busy' | 'silent';
+
+interface Health {
+  /** Of the last probe that has ended. */
+  state: NodeState;
+  askedMs: number;
+  /** The start of the last probe that has found the node `answering`. */
+  answeredMs: number;
+  /** Called at the end of the running probe. Null while none runs. */
+  waiting: ((state: NodeState) => void)[] | null;
+  /** What a node of its shard has answered to OPEN last. */
+  isDurable: boolean;
+}
+
+interface HealthParts {
+  readonly turn: Turn;
+  readonly network: HostNetwork;
+  readonly table: SlotTable;
+  readonly greeting: () => Greeting;
+  /** A probe has got an answer. */
+  readonly onAnswered: (node: ClusterNode) => void;
+}
+
+export class NodeHealth {
+  /** Whether any shard is known to have durable writes. */
+  hasDurableShard = false;
+  readonly #parts: HealthParts;
+  readonly #byNode: WeakMap<ClusterNode, Health> = new WeakMap();
+
+  constructor(parts: HealthParts) {
+    this.#parts = parts;
+  }
+
+  isDurable(node: ClusterNode): boolean {
+    return this.#shardOf(node).some((one) => this.#of(one).isDurable);
+  }
+
+  /** A node has answered OPEN. Its successors inherit the answer. */
+  noteDurable(node: ClusterNode, isDurable: boolean): void {
+    if (this.#of(node).isDurable === isDurable && this.hasDurableShard === isDurable) return;
+    for (const one of this.#shardOf(node)) this.#of(one).isDurable = isDurable;
+    const known = [node, ...this.#parts.table.nodes];
+    this.hasDurableShard = known.some((one) => this.#of(one).isDurable);
+  }
+
+  /** What the probes have found since a link fell silent at this time. Null if none has asked since the link has stalled. */
+  stateInSilence(node: ClusterNode, sinceMs: number): NodeState | null {
+    const { state, askedMs, answeredMs } = this.#of(node);
+    if (askedMs - sinceMs < STALL_MS) return null;
+    // No command of the link has stopped a node that has answered meanwhile. It holds the replies for its replicas, or the link is cut.
+    return answeredMs - sinceMs >= STALL_MS ? 'answering' : state;
+  }
+
+  /** Asks the node, unless a probe is running. */
+  probe(node: ClusterNode): void {
+    const health = this.#of(node);
+    if (health.waiting !== null) return;
+    health.waiting = [];
+    // The router may be sending.
+    this.#parts.turn.defer(() => startTask(this.#parts.turn, this.#probe(node, health)));
+  }
+
+  /** The result of {@link probe}. */
+  probed(node: ClusterNode): Task<NodeState> {
+    return waitFor((resume) => {
+      this.probe(node);
+      this.#of(node).waiting?.push(resume);
+    });
+  }
+
+  *#probe(node: ClusterNode, health: Health): Task<void> {
+    const askedMs = this.#parts.turn.time.monotonicMs();
+    const state = yield* this.#ask(node);
+    const waiting = health.waiting ?? [];
+    health.waiting = null;
+    health.state = state;
+    health.askedMs = askedMs;
+    if (state === 'answering') health.answeredMs = askedMs;
+    if (state !== 'silent') this.#parts.onAnswered(node);
+    for (const resume of waiting) resume(state);
+  }
+
+  *#ask(node: ClusterNode): Task<NodeState> {
+    const { network, greeting } = this.#parts;
+    try {
+      const [reply] = yield* askNode(network, node, greeting(), [['PING']], SILENCE_MS.probe);
+      return reply instanceof ReplyError && reply.message.startsWith('BUSY ')
+        ? 'busy'
+        : 'answering';
+    } catch (error) {
+      if (error instanceof AskError) return 'silent';
+      throw error;
+    }
+  }
+
+  #of(node: ClusterNode): Health {
+    let health = this.#byNode.get(node);
+    if (health === undefined) {
+      const never = Number.NEGATIVE_INFINITY;
+      health = {
+        state: 'silent',
+        askedMs: never,
+        answeredMs: never,
+        waiting: null,
+        isDurable: false,
+      };
+      this.#byNode.set(node, health);
+    }
+    return health;
+  }
+
+  /** A replaced primary may be in no shard. */
+  #shardOf(node: ClusterNode): readonly ClusterNode[] {
+    return [...this.#parts.table.shards].find(({ nodes }) => nodes.includes(node))?.nodes ?? [node];
+  }
+}

@@ -1,0 +1,150 @@
+// The write of a client that has given up never replaces a later, acknowledged one.
+
+import { describe, expect, it } from 'vitest';
+import { durableShard, heal, leaderOf, sendLines } from '../support/durable-shard.ts';
+import { VirtualProxy } from '../support/virtual-proxy.ts';
+
+const primaryOf = (scene) => scene.cluster.nodes[leaderOf(scene)];
+const callPrimary = (scene, line) => scene.cluster.call(leaderOf(scene), ...line.split(' '));
+
+/** Each begins an outage, and returns what ends it. */
+const OUTAGES = {
+  'the primary freezes, and resumes': (scene) => {
+    const primary = primaryOf(scene);
+    primary.pause();
+    return () => primary.resume();
+  },
+  'the primary freezes, and is replaced': (scene) => {
+    const primary = primaryOf(scene);
+    primary.pause();
+    return () => {
+      scene.cluster.advance(6000);
+      primary.resume();
+    };
+  },
+  'the primary pauses its clients': (scene) => {
+    callPrimary(scene, 'CLIENT PAUSE 60000 WRITE');
+    return () => callPrimary(scene, 'CLIENT UNPAUSE');
+  },
+  'all nodes are down': (scene) => {
+    for (const node of scene.cluster.nodes) node.kill();
+    return () => heal(scene);
+  },
+  'the replicas are down': (scene) => {
+    const primary = primaryOf(scene);
+    for (const node of scene.cluster.nodes) if (node !== primary) node.kill();
+    scene.cluster.advance(5000);
+    return () => heal(scene);
+  },
+};
+
+const WRITES = {
+  SET: ['SET k old'],
+  'a pipeline': ['GET k', 'SET k old', 'APPEND k er'],
+  'a script': ["EVAL return(redis.call('SET',KEYS[1],'old')) 1 k"],
+};
+
+describe.each(Object.entries(OUTAGES))('when %s', (_name, begin) => {
+  it.each(Object.entries(WRITES))('%s of a client that gives up does not run', (_what, lines) => {
+    const scene = durableShard();
+    const { cluster } = scene;
+    const other = cluster.startProxy({});
+    const [impatient, held, later] = [scene.connect(), scene.connect(), scene.connect(other)];
+    for (const client of [later, held, impatient]) expect(client.call('SET', 'k', '0')).toBe('OK');
+    const end = begin(scene);
+    // The first write reaches the node's socket. The second finds a link that has stalled.
+    for (const client of [impatient, held]) {
+      sendLines(scene, client, lines);
+      cluster.advance(800);
+    }
+    for (const client of [impatient, held]) client.connection.destroy();
+    sendLines(scene, later, ['INCR later']);
+    end();
+    expect(later.next()).toBe(1);
+    cluster.advance(5000);
+    expect(later.call('GET', 'k')).toBe('0');
+  });
+
+  it('the writes of clients that wait run once', () => {
+    const scene = durableShard();
+    const clients = [scene.connect(), scene.connect()];
+    for (const [i, client] of clients.entries()) client.call('SET', `n${i}`, '0');
+    const end = begin(scene);
+    for (const [i, client] of clients.entries()) {
+      sendLines(scene, client, [`INCR n${i}`, `GET n${i}`, `INCR n${i}`]);
+      scene.cluster.advance(800);
+    }
+    end();
+    for (const client of clients) {
+      expect([client.next(), client.next(), client.next()]).toEqual([1, '1', 2]);
+    }
+  });
+});
+
+describe('a client that writes and leaves at once', () => {
+  const writeAndLeave = (scene, line) => {
+    const client = scene.connect();
+    client.call('PING');
+    client.send(...line.split(' '));
+    scene.cluster.time.advanceUntil(() => false, 1);
+    client.connection.destroy();
+    scene.cluster.advance(1000);
+  };
+
+  it('is served on a link that an earlier stall has fenced', () => {
+    const scene = durableShard();
+    const reader = scene.connect();
+    reader.call('SET', 'k', '0');
+    scene.cluster.setDelay(0, 5);
+    primaryOf(scene).pause();
+    scene.cluster.advance(1000);
+    scene.cluster.nodes[0].resume();
+    scene.cluster.advance(1000);
+    writeAndLeave(scene, 'SET k 1');
+    expect(reader.call('GET', 'k')).toBe('1');
+  });
+
+  it('is served after a failover that the proxy has seen without clients', () => {
+    const scene = new VirtualProxy();
+    const first = scene.connect();
+    first.call('SET', 'k', '0');
+    first.connection.destroy();
+    scene.cluster.nodes[scene.ownerOf('k')].kill();
+    scene.cluster.advance(10_000);
+    scene.cluster.setDelay(scene.ownerOf('k'), 5);
+    writeAndLeave(scene, 'SET k 1');
+    expect(scene.connect().call('GET', 'k')).toBe('1');
+  });
+});
+
+describe('a stall of the node', () => {
+  const stall = (scene, forMs) => {
+    scene.cluster.nodes[0].pause();
+    scene.cluster.advance(forMs);
+    scene.cluster.nodes[0].resume();
+  };
+
+  it('ends no WATCH and no blocked command', () => {
+    const scene = durableShard();
+    const [watcher, worker] = [scene.connect(), scene.connect()];
+    watcher.call('WATCH', 'n');
+    sendLines(scene, worker, ['BLPOP jobs 0']);
+    stall(scene, 1000);
+    sendLines(scene, watcher, ['MULTI', 'RPUSH jobs a', 'EXEC']);
+    expect([watcher.next(), watcher.next(), watcher.next()]).toEqual(['OK', 'QUEUED', [1]]);
+    expect(worker.next()).toEqual(['jobs', 'a']);
+  });
+
+  it('keeps no write out when it comes again and again', () => {
+    const scene = durableShard({}, { 'cluster-node-timeout': '60000' });
+    const client = scene.connect();
+    client.call('INCR', 'n');
+    scene.cluster.setDelay(0, 2);
+    client.send('INCR', 'n');
+    for (let i = 0; i < 20 && client.received.length === 0; i++) {
+      stall(scene, 700);
+      scene.cluster.advance(1);
+    }
+    expect(client.received).toEqual([2]);
+  });
+});
