@@ -1,6 +1,7 @@
 // Mutants just outside an exemption of docs/exemptions.md. Most strike only where the exemption has applied before, so a check
 // that never ends it would miss them.
 
+import { runs } from './durable.ts';
 import { ELECTIONS } from './elections.ts';
 import { LEASE } from './lease.ts';
 import { MIGRATION } from './migration.ts';
@@ -191,6 +192,26 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
       applications: { proxied: 0, transactions: 1, scripts: 0.7, slowScripts: 0.2 },
     },
     foundBy: ['C13'],
+    seedsMean: 2,
+  },
+  {
+    name: 'replica-skips-changes',
+    breaks: 'A replica moves to the end of the stream without the changes in between.',
+    edits: [
+      {
+        file: 'replication/src/resumption.ts',
+        find: 'if (fork.offset >= history.lastChange) return',
+        replace: 'if (fork.offset >= 0) return',
+      },
+    ],
+    options: {
+      ...runs('clean-stop', 'link-cut'),
+      nodes: 3,
+      voters: 1,
+      appendfsync: 'always',
+      workloads: WRITTEN.workloads,
+    },
+    foundBy: ['A13'],
     seedsMean: 2,
   },
   {

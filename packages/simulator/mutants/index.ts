@@ -20,6 +20,7 @@ import { LOST_WRITES } from './lost-writes.ts';
 import { MEMBERSHIP } from './membership.ts';
 import { MIGRATION } from './migration.ts';
 import { type Mutant, MutantError } from './mutant.ts';
+import { ONE_SERVER } from './one-server.ts';
 import { READS } from './reads.ts';
 import { RECEIPTS_AND_MESSAGES } from './receipts.ts';
 import { RECOMMENDED } from './recommended.ts';
@@ -60,6 +61,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...YEAR,
   ...RECOMMENDED,
   ...RECEIPTS_AND_MESSAGES,
+  ...ONE_SERVER,
   ...IMPORT,
   ...CONFIGURATION,
   ...BESIDE_EXEMPTIONS,

@@ -231,8 +231,8 @@ export function optionsWith(
     throw new SettingsError("'import' has a judge of its own, and draws no configuration");
   }
   const isDurable = drawn.judge === 'durable';
-  if (given.durable !== undefined && !isDurable) {
-    throw new SettingsError("only the judge 'durable' turns durable writes on or off");
+  if (given.durable !== undefined && !isDurable && !drawn.join) {
+    throw new SettingsError("only the judge 'durable' and 'join' turn durable writes on or off");
   }
   if (given.http && (!isDurable || given.cache))
     throw new SettingsError("'http' needs the judge 'durable', without a cache");

@@ -1,7 +1,9 @@
-// The judges of S8 and S9, with events and replies that are made up. mutants/receipts.ts tests them in whole runs.
+// The judges of S8, S9 and N16, with events and replies that are made up. mutants/receipts.ts tests them in whole runs.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { expect, test } from 'vitest';
+import { verdictOf } from '../src/durable-writes/http-traffic.ts';
+import { Tally } from '../src/history/exemptions.ts';
 import { Exchange } from '../src/recommended-runs/one-server/exchange.ts';
 import { Outages } from '../src/recommended-runs/one-server/outages.ts';
 import { append, blockingPop, get, push } from '../src/recommended-runs/one-server/steps.ts';
@@ -64,14 +66,51 @@ test('the empty start of a target counts for the slots that it awaits, and for n
   expect([0, 1].map((slot) => outages.emptyStartsOf(slot))).toEqual([1, 0]);
 });
 
+/** The judge of a shard that serves. */
+function calmShard(options = {}) {
+  const [failures, tally] = [[], new Tally()];
+  const fail = ({ message }) => failures.push(message);
+  const world = { nowMs: 0, fail, history: { tally }, options: { faults: [], ...options } };
+  return { failures, tally, outages: new Outages({ slots: [0], world }) };
+}
+
 test('a closed connection breaks S8, unless the client has closed it', () => {
-  const failures = [];
-  const world = { nowMs: 0, fail: ({ message }) => failures.push(message) };
-  const outages = new Outages({ slots: [0], world });
+  const { failures, tally, outages } = calmShard();
   const lose = (command) => outages.judge(0, 0, () => command, null);
   outages.leave({ leave: () => lose('GET') });
   lose('SET');
   expect(failures).toEqual([expect.stringContaining('SET, sent at 0 ms')]);
+  expect([...tally.excused]).toEqual([['S8 left-client', 1]]);
+});
+
+test.each([
+  ['memory', 'CLUSTERDOWN'],
+  ['some', 'OOM'],
+])('S8 reads each error of a pipeline: with the fill %s, it finds %s', (fill, found) => {
+  const { failures, outages } = calmShard({ fill });
+  outages.judge(0, 0, () => 'SET; SET', [new ReplyError('OOM command not allowed'), REFUSED]);
+  expect(failures).toEqual([expect.stringContaining(`gets '${found} `)]);
+});
+
+test.each([
+  ['has lost nothing', 'evicted', ['a', 'b', 'c'], true, 0],
+  ['has dropped the whole list', 'evicted', [], true, 2],
+  ['has had no cause to drop the list', null, [], false, 0],
+  ['keeps the write of an earlier request', 'evicted', ['a'], false, 0],
+  ['keeps an earlier write of the request', 'empty-start', ['a', 'b'], false, 0],
+])('N16 in a cache that %s', (_name, loss, elements, isRight, excusedCount) => {
+  const requests = [
+    { values: ['a'], results: [{ result: 1 }], earlierCount: 0, lossOf: () => loss },
+    {
+      values: ['b', 'c'],
+      results: [{ result: 2 }, { result: 3 }],
+      earlierCount: 1,
+      lossOf: () => loss,
+    },
+  ];
+  const excused = [];
+  const verdict = verdictOf(requests[1], requests, elements, (one) => excused.push(one));
+  expect([verdict === null, excused.length]).toEqual([isRight, excusedCount]);
 });
 
 test('a founding that is given up excuses only commands whose patience ends before the proxy follows', () => {
@@ -83,5 +122,8 @@ test('a founding that is given up excuses only commands whose patience ends befo
   // The new cluster does not serve yet.
   world.nowMs = 8000;
   probes[0]();
-  expect([2000, 2001].map((sentMs) => outages.hasFailedSince(0, sentMs))).toEqual([true, false]);
+  expect([2000, 2001].map((sentMs) => outages.failedPremise(0, sentMs))).toEqual([
+    'new-founding',
+    null,
+  ]);
 });

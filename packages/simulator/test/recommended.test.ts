@@ -7,11 +7,14 @@ import { searchTasks } from '../src/cli/search-tasks.ts';
 import { optionsWith, type Settings } from '../src/index.ts';
 import { FULL_SIZE_BYTES, SlowWork } from '../src/world/slow-work.ts';
 
-test('half of the runs of a search without settings are recommended setups, each with its own seed', () => {
+test('a search without settings has recommended setups, each with its own seed, and --join without durable writes', () => {
   const range = { from: 1, seeds: 3 };
   const tasks = [...searchTasks({ settings: {}, base: {} }, range)];
   const seeds = tasks.filter(({ settings }) => settings.recommended).map(({ seed }) => seed);
-  expect([new Set(seeds).size, tasks.length]).toEqual([15, 30]);
+  expect([new Set(seeds).size, tasks.length]).toEqual([15, 33]);
+  const joins = tasks.filter(({ settings }) => settings.join);
+  const drawn = joins.map(({ seed, settings }) => optionsWith(seed, settings));
+  expect(drawn).toMatchObject(Array(3).fill({ durable: false, voters: 3 }));
   expect([...searchTasks({ settings: { join: true }, base: {} }, range)]).toHaveLength(3);
 });
 

@@ -146,7 +146,12 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
       NAMES,
       'incidents',
     ),
-    flag('durable', "'off': --judge durable without the mode, which must fail", SWITCH, 'durable'),
+    flag(
+      'durable',
+      "'off': --join without the mode, or --judge durable, which then must fail",
+      SWITCH,
+      'durable',
+    ),
     flag(
       'single-shard',
       "'on': --judge durable with commands across slots; or 'off'",

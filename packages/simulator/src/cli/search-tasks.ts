@@ -1,4 +1,4 @@
-// The runs of a search. A search without settings has every judge, and half of its runs are a recommended setup.
+// The runs of a search. A search without settings has every judge, and about half of its runs are a recommended setup.
 
 import type { Settings } from '../settings.ts';
 import { type SeedTask, tasksOf } from './pool.ts';
@@ -9,6 +9,9 @@ const OTHER_JUDGES: readonly Settings[] = [
   { judge: 'durable' },
   { import: true },
 ];
+
+/** The recommended setups cover `--join` only with durable writes. */
+const PLAIN_JOIN: Settings = { join: true, durable: false };
 
 export function* searchTasks(
   given: Omit<SeedTask, 'seed'>,
@@ -23,5 +26,6 @@ export function* searchTasks(
     // The recommended runs of one seed would be equal, so each gets a seed of its own.
     const seed = (task.seed % 2 ** 50) * all.length + all.indexOf(task.settings);
     yield { seed, settings: { recommended: true }, base };
+    if (task.settings === all.at(-1)) yield { seed: task.seed, settings: PLAIN_JOIN, base };
   }
 }

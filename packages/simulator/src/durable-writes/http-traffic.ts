@@ -6,6 +6,7 @@ import { ReplyError } from '@slotmesh/resp';
 import { HttpClient, type HttpResult, replyOf } from '../applications/http-client.ts';
 import { type Connect, clientMachine, clientSockets, PROXY } from '../applications/proxy.ts';
 import { countUp, getOrAdd } from '../collections.ts';
+import type { ExemptionName } from '../history/exemptions.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { isInDoubt } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
@@ -24,6 +25,16 @@ interface Request {
   readonly hasRepeated: boolean;
   readonly values: readonly string[];
   readonly results: readonly HttpResult[];
+  /** How many requests of its list had their response when it was sent. */
+  readonly earlierCount: number;
+  /** Why a cache may have dropped the list since the request was sent. */
+  readonly lossOf: () => ExemptionName | null;
+}
+
+/** What a recommended run adds. */
+interface ProxyJudge {
+  readonly answered: ProxyAnswered;
+  readonly watchLoss: (slot: number) => Request['lossOf'];
 }
 
 /** Is written for as long as the promise of its slot lasts. */
@@ -41,13 +52,13 @@ export class HttpTraffic {
   readonly #clients: readonly HttpClient[];
   /** Those that are not judged yet, by key. */
   readonly #lists = new Map<string, List>();
-  readonly #answered: ProxyAnswered | undefined;
+  readonly #proxyJudge: ProxyJudge | undefined;
   #valueCount = 0;
 
-  constructor(world: ClusterWorld, answered?: ProxyAnswered) {
+  constructor(world: ClusterWorld, proxyJudge?: ProxyJudge) {
     const open = clientSockets(world);
     this.#world = world;
-    this.#answered = answered;
+    this.#proxyJudge = proxyJudge;
     this.#dice = world.dice('http');
     this.#connect = clientMachine(world);
     this.#clients = Array.from(
@@ -71,6 +82,8 @@ export class HttpTraffic {
     // Only Upstash's variant of ZRANGE takes this.
     commands.push(['ZRANGE', `${key}'`, '0', '-1', 'LIMIT', '0', '1']);
     const sentMs = this.#world.nowMs;
+    const earlierCount = requests.length;
+    const lossOf = this.#proxyJudge?.watchLoss(slot) ?? (() => null);
     client.send(isTransaction ? '/multi-exec' : '/pipeline', commands, (results) => {
       const { hasRepeated } = client;
       this.#world.exchanged(
@@ -78,8 +91,8 @@ export class HttpTraffic {
         'received',
         () => `by HTTP, ${values}: ${JSON.stringify(results)}`,
       );
-      this.#answered?.(slot, sentMs, () => `by HTTP, ${values}`, results.map(replyOf));
-      requests.push({ isTransaction, hasRepeated, values, results });
+      this.#proxyJudge?.answered(slot, sentMs, () => `by HTTP, ${values}`, results.map(replyOf));
+      requests.push({ isTransaction, hasRepeated, values, results, earlierCount, lossOf });
       countUp(
         this.outcomes,
         results.some(({ error }) => error) ? 'failed requests' : 'served requests',
@@ -115,7 +128,7 @@ export class HttpTraffic {
     }
     countUp(this.outcomes, 'judged requests', requests.length);
     for (const request of requests) {
-      const verdict = verdictOf(request, elements, this.#world.options.cache === true);
+      const verdict = verdictOf(request, requests, elements, (loss) => tally.excuse('N16', loss));
       if (verdict !== null) this.#fail(`${verdict}: ${JSON.stringify(request)}`);
     }
   }
@@ -125,10 +138,12 @@ export class HttpTraffic {
   }
 }
 
-function verdictOf(
-  { isTransaction, hasRepeated, values, results }: Request,
+/** N16 for one of the requests of a list that has these elements in the end. */
+export function verdictOf(
+  { isTransaction, hasRepeated, values, results, earlierCount, lossOf }: Request,
+  requests: readonly Request[],
   elements: readonly unknown[],
-  isCache: boolean,
+  excuse: (loss: ExemptionName) => void,
 ): Verdict {
   const counts = values.map((value) => elements.filter((one) => one === value).length);
   let lastLength = 0;
@@ -137,8 +152,15 @@ function verdictOf(
     if (counts[i] > (hasRepeated ? 2 : 1)) return `${value} was written ${counts[i]} times`;
     if (isTransaction && counts[i] !== counts[0]) return 'a transaction has run in part';
     if (error === undefined) {
-      // A cache may have dropped the list since.
-      if (isCache && counts[i] === 0) continue;
+      const loss = counts[i] === 0 ? lossOf() : null;
+      if (loss !== null) {
+        // A cache drops a list as a whole.
+        const hasEarlier =
+          lastLength > 0 || requests.slice(0, earlierCount).some((one) => isKept(one, elements));
+        if (hasEarlier) return `${value} is missing, and an earlier write is not`;
+        excuse(loss);
+        continue;
+      }
       const length = Number(result);
       if (elements[length - 1] !== value) return `${value} is not where its reply says`;
       if (length <= lastLength) return `${value} has overtaken an earlier write`;
@@ -151,4 +173,9 @@ function verdictOf(
       return `${value} was refused, and has been written`;
   }
   return null;
+}
+
+/** Whether the list has an acknowledged write of the request. A repeated write may also have run later. */
+function isKept({ hasRepeated, values, results }: Request, elements: readonly unknown[]): boolean {
+  return !hasRepeated && values.some((one, i) => !results[i].error && elements.includes(one));
 }

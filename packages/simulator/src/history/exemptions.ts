@@ -39,6 +39,16 @@ export const EXCUSED_RULES = {
   'unsettled-replica': 'P8',
   'split-shard': 'N1',
   'unknown-mode': 'N1',
+  'moved-replica': 'A13',
+  'reset-source': 'A19',
+  'leaving-keys': 'C17',
+  'long-outage': 'S8 S10',
+  'empty-start': 'N16 S8 S9 S10',
+  'new-founding': 'S8 S10',
+  'stopped-primaries': 'S8',
+  'left-client': 'S8',
+  evicted: 'N16 S9',
+  'forgotten-messages': 'S10',
 } as const;
 
 export type ExemptionName = keyof typeof EXCUSED_RULES;

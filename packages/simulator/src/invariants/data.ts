@@ -113,7 +113,7 @@ export const DATA_RULES: readonly Invariant[] = [
     title: 'A replica is not ahead of its primary, and goes on in a history that it was in',
     source: 'Redis 4.0, PSYNC2; redis#4407, redis#4607',
     watch(world) {
-      const { streams } = world.history;
+      const { streams, tally } = world.history;
       const last = new Map<SimNode, Position>();
       const keep = (node: SimNode): void => {
         last.set(node, node.position);
@@ -144,7 +144,8 @@ export const DATA_RULES: readonly Invariant[] = [
           if (from === to) return null;
           // With durable writes a replica may move over bytes without a change. It must then have the data of its new place.
           const mayMove = node.replication.membership !== null;
-          if (mayMove && streams.agrees({ id, offset }, node.data.digest)) return null;
+          if (mayMove && streams.agrees({ id, offset }, node.data.digest))
+            return tally.excuse('A13', 'moved-replica');
           return `goes on at ${offset} of ${to.slice(0, 8)}, and was in ${from.slice(0, 8)}`;
         },
       };
@@ -156,7 +157,7 @@ export const DATA_RULES: readonly Invariant[] = [
     id: 'A19',
     title: 'A replica synchronizes only with a node that it follows',
     source: 'addresses are reused, as in Kubernetes',
-    watch() {
+    watch(world) {
       /** The primaries of each node since it last began to synchronize. Its table can be ahead of its link. */
       const followed = new Map<SimNode, Set<string | null>>();
       const note = (node: SimNode): void => {
@@ -172,8 +173,9 @@ export const DATA_RULES: readonly Invariant[] = [
           const primaries = followed.get(node)?.add(idOfPrimary(node));
           followed.set(node, new Set([idOfPrimary(node)]));
           // The source may have restarted since its reply, as another node.
-          if (source?.replication.id !== notice.id) return null;
-          if ([source.id, ...(node.sourceIds ?? [])].some((id) => primaries?.has(id))) return null;
+          if (source?.replication.id !== notice.id || primaries?.has(source.id)) return null;
+          if ([...(node.sourceIds ?? [])].some((id) => primaries?.has(id)))
+            return world.history.tally.excuse('A19', 'reset-source');
           return `copies node ${source.index}, which only has the address of its primary`;
         },
       };

@@ -54,7 +54,8 @@ export function forJoin(
   const { seed, replication } = drawn;
   const { faults, operators } = withJoinRows(registry);
   const dice = stream(seed, 'options/join');
-  const size = dice.pick(SIZES);
+  // Without durable writes, fewer than three shards cannot replace a primary.
+  const size = dice.pick(SIZES.filter(([, shards]) => given.durable !== false || shards >= 3));
   const nodes = given.nodes ?? size[0];
   const voters = Math.min(given.voters ?? size[1], nodes);
   const isCommon = (row: Fault): boolean => POD_FAULTS.includes(row) || row.name === 'partition';

@@ -66,12 +66,18 @@ function compare(
   read: Step,
 ): void {
   const meanings: string[] = [];
+  const narrowed: string[] = [];
   for (const node of [replica, primary]) {
     askNow(parts, node, [...selecting(database), ['READONLY'], read.words], (reply) => {
       if (isRefusal(reply) || !isLevel(replica, primary)) return;
-      const compared = read === LIST_KEYS ? withoutLeavingKeys(primary, reply) : reply;
-      const count = meanings.push(meaningOf(read.command, compared));
+      const count = meanings.push(meaningOf(read.command, reply));
+      if (read === LIST_KEYS)
+        narrowed.push(meaningOf(read.command, withoutLeavingKeys(primary, reply)));
       if (count < 2 || meanings[0] === meanings[1]) return;
+      if (read === LIST_KEYS && narrowed[0] === narrowed[1]) {
+        parts.world.history.tally.excuse('C17', 'leaving-keys');
+        return;
+      }
       const what = `${read.words.join(' ')} gives ${meanings.join(' and ')}`;
       const where = `at a replica and its primary, node ${primary.index}`;
       parts.fail('C17', `${where}, ${what}`, replica.index);

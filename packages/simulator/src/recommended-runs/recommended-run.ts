@@ -56,7 +56,10 @@ export class RecommendedRun {
       acknowledged: () => undefined,
       proxyAnswered,
     });
-    this.#http = new HttpTraffic(world, proxyAnswered);
+    this.#http = new HttpTraffic(world, {
+      answered: proxyAnswered,
+      watchLoss: (slot) => outages.watchLoss(slot),
+    });
     this.#filling = new Filling(scene);
     this.#clients = new Timers(world);
     world.network.hostOf = (name) => scene.pods.lookUp(name).hosts[0];

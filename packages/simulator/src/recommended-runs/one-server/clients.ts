@@ -7,6 +7,7 @@ import { clientSockets, keepAlive, PROXY } from '../../applications/proxy.ts';
 import { countUp } from '../../collections.ts';
 import type { Operation } from '../../durable-writes/data-types.ts';
 import { primaryOf } from '../../durable-writes/shards.ts';
+import type { ExemptionName } from '../../history/exemptions.ts';
 import { demand } from '../../join-runs/rules.ts';
 import { textOf } from '../../judge/replies.ts';
 import type { Dice } from '../../random.ts';
@@ -46,8 +47,8 @@ export class OneServerClients {
   readonly #messages: readonly Messages[];
   readonly #idle: Client[] = [];
   readonly #idleHttp: HttpClient[] = [];
-  /** The exchanges that are not judged yet, each with the empty starts of its cache before it. */
-  readonly #exchanges = new Map<Exchange, number>();
+  /** The exchanges that are not judged yet, each with the exemption for a loss of its key. */
+  readonly #exchanges = new Map<Exchange, () => ExemptionName | null>();
   readonly #witnessed = new Map<Exchange, Witnessed>();
   /** Null while the clients pause. */
   #timers: Timers | null = null;
@@ -98,7 +99,7 @@ export class OneServerClients {
     for (const messages of this.#messages) yield* messages.audit();
     this.#timers.stop();
     this.#timers = null;
-    for (const [exchange, emptyStarts] of this.#exchanges) this.#judge(exchange, emptyStarts);
+    for (const [exchange, lossOf] of this.#exchanges) this.#judge(exchange, lossOf());
     countUp(scene.outcomes, 'exchanges', this.#exchanges.size);
     this.#exchanges.clear();
     this.#witnessed.clear();
@@ -117,14 +118,15 @@ export class OneServerClients {
     });
   }
 
-  #judge(exchange: Exchange, emptyStartsBefore: number): void {
+  #judge(exchange: Exchange, loss: ExemptionName | null): void {
     const { world } = this.#scene;
-    const { cache, fill, faults } = world.options;
     const state = exchange.stateAt(primaryOf(world, exchange.slot) as SimulatedNode);
     const emptyStarts = this.outages.emptyStartsOf(exchange.slot);
-    const mayEvict =
-      cache && (fill === 'memory' || faults.some(({ name }) => name === 'short-memory'));
-    demand('S9', exchange.verdict(state, mayEvict || emptyStarts > emptyStartsBefore));
+    const verdict = exchange.verdict(state, false);
+    if (verdict !== null && loss !== null) {
+      demand('S9', exchange.verdict(state, true));
+      world.history.tally.excuse('S9', loss);
+    } else demand('S9', verdict);
     const witnessed = this.#witnessed.get(exchange);
     if (witnessed === undefined || witnessed.emptyStarts === emptyStarts) return;
     const isTwice = [...exchange.writesIn(state)].some((one) => witnessed.writes.includes(one));
@@ -148,7 +150,7 @@ export class OneServerClients {
     ]);
     const key = `${APPLICATION_PREFIX}once${++this.#keyCount}{${tagOf(slot)}}`;
     const exchange = new Exchange(key, slot, kind === 'pop', world.nowMs);
-    this.#exchanges.set(exchange, this.outages.emptyStartsOf(slot));
+    this.#exchanges.set(exchange, this.outages.watchLoss(slot));
     let isOpen = true;
     for (const afterMs of world.options.cache && kind !== 'pop' ? WITNESS_MS : [])
       world.after(afterMs, () => isOpen && this.#witness(exchange));

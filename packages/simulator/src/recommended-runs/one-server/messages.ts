@@ -177,11 +177,14 @@ export class Messages implements Observer {
     countUp(outcomes, 'disconnected subscribers');
     const { completeMs } = subscription;
     const primary = primaryOf(world, this.#slot);
-    const mayHaveGap =
-      this.#outages.hasFailedSince(this.#slot, completeMs) ||
+    const mayHaveForgotten =
       Math.max(this.#forgottenMs, this.#movedMs) >= completeMs ||
       (primary !== undefined && (this.#renewedMs.get(primary) ?? 0) >= completeMs);
-    if (!mayHaveGap)
+    const exemption = mayHaveForgotten
+      ? 'forgotten-messages'
+      : this.#outages.failedPremise(this.#slot, completeMs);
+    if (exemption !== null) world.history.tally.excuse('S10', exemption);
+    else
       this.#demand(
         `the subscriber is disconnected, although the primary has had its data since ${completeMs} ms`,
       );

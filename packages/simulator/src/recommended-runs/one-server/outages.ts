@@ -1,10 +1,11 @@
-// The premises of S8 and S10: when a client of the proxy may get an error. A probe at each primary shows when its shard has served,
+// The exemptions of S8 to S10 and N16: when a client of the proxy may get an error. A probe at each primary shows when its shard has served,
 // so the proxy's own view decides nothing.
 
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Line } from '../../applications/line.ts';
 import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
+import type { ExemptionName } from '../../history/exemptions.ts';
 import { InvariantError } from '../../invariants/invariant.ts';
 import { isLive } from '../../operators/operator.ts';
 import type { Timers } from '../../story.ts';
@@ -23,8 +24,6 @@ const STEADY_MS = 2000;
  * notices the cluster, the pause between two censuses, the wait for a silent node, and the pause of a command.
  */
 const OTHER_CLUSTER_MS = 14_000;
-/** A full memory and a wrong type give these errors at one server too. */
-const TRUE_ERROR = /\b(OOM|WRONGTYPE) /;
 /** The proxy cannot tell whether a script or a slow read has stopped its node. So it gives up after two primaries have been replaced. */
 const BLAMED = /may have stopped the node/;
 
@@ -34,8 +33,10 @@ interface Shard {
   isProbeAnswered: boolean;
   /** When the shard was last known to have served for {@link STEADY_MS}. */
   steadyMs: number;
-  /** When it last had been away for about {@link RETRY_MS}, or had no data. */
+  /** When it last had been away for about {@link RETRY_MS}. */
   outageMs: number;
+  /** When it last was new. */
+  newMs: number;
   term: number;
   /** When each term has begun. */
   readonly termsMs: number[];
@@ -64,6 +65,7 @@ export class Outages implements Observer {
         ...{ servingSinceMs: null, isProbeAnswered: false, steadyMs: 0 },
         ...{
           outageMs: Number.NEGATIVE_INFINITY,
+          newMs: Number.NEGATIVE_INFINITY,
           term: 0,
           termsMs: [],
           emptyStarts: 0,
@@ -109,7 +111,7 @@ export class Outages implements Observer {
       shard.emptyStarts++;
       shard.isNew = true;
       shard.servingSinceMs = null;
-      shard.outageMs = world.nowMs;
+      shard.newMs = world.nowMs;
     }
   }
 
@@ -127,10 +129,26 @@ export class Outages implements Observer {
     return this.#shardOf(slot).emptyStarts;
   }
 
-  /** Whether a premise has failed at some moment since that time. */
-  hasFailedSince(slot: number, sinceMs: number): boolean {
-    const { isNew, outageMs } = this.#shardOf(slot);
-    return isNew || Math.max(outageMs, this.#refoundedUntilMs - RETRY_MS) >= sinceMs;
+  /** Returns a function that says why the slot may have lost keys between now and its call. Null if it must have kept them. */
+  watchLoss(slot: number): () => ExemptionName | null {
+    const before = this.emptyStartsOf(slot);
+    return () => {
+      if (this.emptyStartsOf(slot) > before) return 'empty-start';
+      return this.#scene.world.options.cache && this.#mayBeFull ? 'evicted' : null;
+    };
+  }
+
+  get #mayBeFull(): boolean {
+    const { fill, faults } = this.#scene.world.options;
+    return fill === 'memory' || faults.some(({ name }) => name === 'short-memory');
+  }
+
+  /** A premise that has failed at some moment since that time, or null. */
+  failedPremise(slot: number, sinceMs: number): ExemptionName | null {
+    const { isNew, newMs, outageMs } = this.#shardOf(slot);
+    if (isNew || newMs >= sinceMs) return 'empty-start';
+    if (outageMs >= sinceMs) return 'long-outage';
+    return this.#refoundedUntilMs - RETRY_MS >= sinceMs ? 'new-founding' : null;
   }
 
   /** A client closes its connection. That its commands get no reply then is not the proxy's doing. */
@@ -142,20 +160,32 @@ export class Outages implements Observer {
 
   /** S8, for the replies to commands that were sent at that time. Null stands for a connection that the proxy has closed. */
   judge(slot: number, sentMs: number, what: () => string, replies: readonly Reply[] | null): void {
-    if (this.#isClientLeaving) return;
-    const errors = (replies ?? []).flat().filter((reply) => reply instanceof ReplyError);
-    const isWrong = errors.length > 0 && !TRUE_ERROR.test(errors[0].message);
-    if ((replies !== null && !isWrong) || this.hasFailedSince(slot, sentMs)) return;
     const { world } = this.#scene;
-    if (
-      BLAMED.test(errors[0]?.message ?? '') &&
-      (this.#shardOf(slot).termsMs.at(-2) ?? 0) >= sentMs
-    )
+    const errors = replies?.flat().filter((reply) => reply instanceof ReplyError);
+    for (const error of errors?.map(({ message }) => message) ?? [null]) {
+      if (error !== null && this.#isTrue(error)) continue;
+      const exemption = this.#exemptionOf(slot, sentMs, error);
+      if (exemption !== null) {
+        world.history.tally.excuse('S8', exemption);
+        continue;
+      }
+      const served = `its shard has last served at ${this.#shardOf(slot).steadyMs} ms`;
+      const verdict = `${what()}, sent at ${sentMs} ms, gets '${error ?? 'a closed connection'}', and ${served}`;
+      world.fail(new InvariantError('S8', -1, verdict));
       return;
-    const got = errors[0]?.message ?? 'a closed connection';
-    const served = `its shard has last served at ${this.#shardOf(slot).steadyMs} ms`;
-    const verdict = `${what()}, sent at ${sentMs} ms, gets '${got}', and ${served}`;
-    world.fail(new InvariantError('S8', -1, verdict));
+    }
+  }
+
+  /** One server gives these errors too. */
+  #isTrue(error: string): boolean {
+    return /\bWRONGTYPE /.test(error) || (/\bOOM /.test(error) && this.#mayBeFull);
+  }
+
+  #exemptionOf(slot: number, sentMs: number, error: string | null): ExemptionName | null {
+    if (this.#isClientLeaving) return 'left-client';
+    const hasStoppedTwo = (this.#shardOf(slot).termsMs.at(-2) ?? -1) >= sentMs;
+    if (hasStoppedTwo && BLAMED.test(error ?? '')) return 'stopped-primaries';
+    return this.failedPremise(slot, sentMs);
   }
 
   #shardOf(slot: number): Shard {
@@ -176,7 +206,8 @@ export class Outages implements Observer {
       this.#hasServed = true;
       shard.isNew &&= hasDeadLinks(world);
     }
-    if (shard.isNew || nowMs - shard.steadyMs >= RETRY_MS - PROBE_EVERY_MS) shard.outageMs = nowMs;
+    if (shard.isNew) shard.newMs = nowMs;
+    if (nowMs - shard.steadyMs >= RETRY_MS - PROBE_EVERY_MS) shard.outageMs = nowMs;
     const primary = primaryOf(world, slot);
     if (primary === undefined || !isLive(primary)) return;
     primary.send([['DEL', `${APPLICATION_PREFIX}probe{${tagOf(slot)}}`]], (reply) => {
