@@ -261,9 +261,9 @@ export class Receipts {
   forget(session: Session): void {
     const state = session.receipts;
     if (state === null) return;
-    this.recorder.acknowledge(state, state.number);
     this.#sessions.delete(state.id);
-    // A script that is paused goes on, and its unit still needs a receipt.
+    // A script that is paused goes on. Its unit still needs a receipt, and the replies that wait for one.
+    if (state.id !== '') this.#parts.availability.whenIdle(() => this.recorder.discard(state));
     if (!session.closed) session.receipts = null;
   }
 

@@ -172,6 +172,12 @@ export class ReplyRecorder {
     state.wanted = wanted.filter(isOpen);
   }
 
+  /** Frees the replies of a link that has ended. That is no acknowledgement: the proxy may lack them, and still needs its receipts. */
+  discard(state: ReceiptState): void {
+    this.usedBytes -= state.replies.usedBytes;
+    state.replies.dropUpTo(state.number);
+  }
+
   /** A write follows this read in the order of one client. */
   want(state: ReceiptState, number: number): void {
     // The second test bounds the list against a peer that repeats a number.
