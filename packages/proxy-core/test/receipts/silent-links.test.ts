@@ -64,10 +64,12 @@ it('does not blame a read for two replaced primaries that answer as soon as its 
 });
 
 it.each([
+  // One probe, and the greeting of the side link on which the reads are repeated.
+  ['LRANGE list 0 -1', 2],
   ['XREAD BLOCK 0 STREAMS events $', 0],
   ['BLPOP jobs 0', 0],
-])('20 broken links that were blocked in %s cost %i PING', (line, expected) => {
-  const scene = durableShard();
+])('20 broken links that were silent after %s cost %i PING', (line, expected) => {
+  const scene = durableShard({ connections: 20 });
   const { cluster } = scene;
   const { network } = cluster;
   const send = network.send.bind(network);
@@ -76,9 +78,8 @@ it.each([
   network.send = (to, item) => {
     const text = item.kind === 'data' ? Buffer.from(item.bytes) : '';
     const isToPrimary = to.localAddress === cluster.nodes[0].address;
-    if (isToPrimary && text.includes(line.split(' ')[0])) blocked.push(to);
     if (isToPrimary && text.includes('\nPING\r')) pings++;
-    return send(to, item);
+    return isToPrimary && text.includes(line.split(' ')[0]) ? blocked.push(to) : send(to, item);
   };
   cluster.advance(1000 - (cluster.time.nowMs % 1000));
   for (let i = 0; i < 20; i++) sendLines(scene, scene.connect(), [line]);
