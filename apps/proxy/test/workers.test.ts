@@ -176,6 +176,30 @@ describeWithRedis('a proxy with two workers', () => {
     await eventually('the new one serves clients', () => connect(program, 1));
   });
 
+  it("has one limit for subscribers in all workers, also in a killed worker's successor", async () => {
+    const program = await start('subscriber-buffer-mb 3');
+    const name = 'client-output-buffer-limit';
+    async function expectLimit(limit: string): Promise<void> {
+      for (const client of await connect(program, 4)) {
+        await eventually(`a worker has the limit ${limit}`, async () => {
+          expect(await client.call(`CONFIG GET ${name}`)).toContain(`pubsub ${limit}\r\n`);
+        });
+      }
+    }
+    await expectLimit('3145728 0 0');
+    const [client] = await connect(program, 1);
+    expect(await client.call(`CONFIG SET ${name} "pubsub 64mb 16mb 60"`)).toBe('+OK\r\n');
+    await expectLimit('67108864 16777216 60');
+    process.kill(program.workerIds()[0], 'SIGKILL');
+    await eventually('there is another worker', () => {
+      expect(program.workerIds()).toHaveLength(3);
+    });
+    await expectLimit('67108864 16777216 60');
+    writeFileSync(program.settingsFile, 'subscriber-buffer-mb 4');
+    program.child.kill('SIGHUP');
+    await expectLimit('4194304 0 0');
+  });
+
   it('serves clients that a worker has never received', async () => {
     const program = await start();
     const [victim] = program.workerIds();

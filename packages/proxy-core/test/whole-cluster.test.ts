@@ -47,13 +47,7 @@ describe('a command for all primaries', () => {
       .filter((one) => rules.ruleOf(one) === null && !one.fullName.endsWith('|help'))
       .map(({ fullName }) => fullName)
       .filter((name) => !name.startsWith('command|'));
-    expect(names.sort()).toEqual([
-      'config|get',
-      'function|dump',
-      'function|list',
-      'lolwut',
-      'time',
-    ]);
+    expect(names.sort()).toEqual(['function|dump', 'function|list', 'lolwut', 'time']);
   });
 });
 

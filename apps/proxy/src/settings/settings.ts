@@ -72,7 +72,7 @@ export function checkSettings(settings: ProxySettings): void {
 /** Settings that can change while the proxy runs. */
 const CHANGEABLE: readonly (keyof ProxySettings)[] = [
   ...(['password', 'splitWrites', 'maxClients', 'slowLogMs', 'slowLogEntries'] as const),
-  ...(['nodePassword', 'drainSeconds', 'logLevel'] as const),
+  ...(['nodePassword', 'subscriberBufferMb', 'drainSeconds', 'logLevel'] as const),
 ];
 
 /** The present settings with the changes that are possible, and the names of the others that are different. */
@@ -208,6 +208,12 @@ const rows: readonly Row<ProxySettings>[] = [
     value: 'N',
     help: 'clients that may be connected at a time (10000)',
     read: (text, name) => ({ maxClients: numberOf(name, text, 1, 1_000_000) }),
+  },
+  {
+    name: 'subscriber-buffer-mb',
+    value: 'N',
+    help: 'MiB of messages that a subscriber may leave unread; 0 is no limit (32)',
+    read: (text, name) => ({ subscriberBufferMb: numberOf(name, text, 0, 1_000_000) }),
   },
   {
     name: 'workers',

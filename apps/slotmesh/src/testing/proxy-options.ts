@@ -43,6 +43,7 @@ const DEMANDS: ReadonlyMap<string, Demand> = new Map(
       (value) => Number.isFinite(value) && Number(value) > 0,
     ],
     maxClients: wholeFrom(1),
+    subscriberBufferMb: wholeFrom(0),
     slowLogMs: TIME,
     slowLogEntries: wholeFrom(0),
   } satisfies Record<keyof ProxyOptions, Demand>),

@@ -24,8 +24,8 @@ import { checkDatabase } from '../nodes/login-checks.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { copyArguments, sizeOf } from '../protocol/arguments.ts';
 import { errorReply, takeAll } from '../protocol/merge-replies.ts';
-import { UNREAD_MESSAGES_MAX } from '../pubsub/subscription.ts';
 import type { Tracker } from '../pubsub/tracker.ts';
+import { UnreadMessages } from '../pubsub/unread-messages.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import { ClientMemory } from '../runtime/client-memory.ts';
 import type { Connection, ConnectionHandler } from '../runtime/host.ts';
@@ -80,6 +80,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   mode: Mode;
   inputCount = 0;
   tracker: Tracker | null = null;
+  readonly unread: UnreadMessages;
   readonly #output: Output;
   readonly #decoder: CommandDecoder;
   readonly memory: ClientMemory;
@@ -112,8 +113,6 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   #blocksLeft = 0;
   /** Whether {@link endTurn} will be called. */
   #isContinuing = false;
-  /** At most this much of the output that waits are messages. */
-  #messageBytes = 0;
 
   constructor(proxy: SessionHost, id: number, connection: Connection) {
     this.proxy = proxy;
@@ -125,6 +124,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.#isLoggedIn = !needsLogin(proxy.settings);
     this.mode = proxy.modes.current;
     this.#output = new Output(proxy.turn, BLOCKS, connection);
+    this.unread = new UnreadMessages(proxy, this.#output);
     this.memory = new ClientMemory(proxy.budget);
     this.window = new RequestWindow(proxy.requestMemory);
     this.#backlog = new Backlog(this.memory);
@@ -464,11 +464,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   /** Sends a message of a subscription. */
   push(bytes: Uint8Array, start: number, end: number): void {
     if (this.#isClosed) return;
-    const { queuedBytes } = this.#output;
-    this.#messageBytes = Math.min(this.#messageBytes, queuedBytes);
-    if (this.#messageBytes > UNREAD_MESSAGES_MAX) this.connection.destroy();
-    else this.#output.append(bytes, start, end);
-    this.#messageBytes += end - start;
+    if (this.unread.admit(end - start)) this.#output.append(bytes, start, end);
+    else this.connection.destroy();
   }
 
   readonly #writeReply = (bytes: Uint8Array, start: number, end: number): void => {

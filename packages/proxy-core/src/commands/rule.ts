@@ -9,6 +9,7 @@ import type { Login } from '../nodes/greeting.ts';
 import type { SentScripts } from '../nodes/sent-scripts.ts';
 import type { Replies } from '../protocol/merge-replies.ts';
 import type { Receivers } from '../pubsub/invalidations.ts';
+import type { SubscriberLimit } from '../pubsub/subscriber-limit.ts';
 import type { SubscriptionKind } from '../pubsub/subscription.ts';
 import type { Tracker, TrackingClient } from '../pubsub/tracker.ts';
 import type { TrackingTable } from '../pubsub/tracking-table.ts';
@@ -38,6 +39,8 @@ export interface Client extends TrackingClient {
   database: number;
   /** The mode in which its commands are served. It follows the proxy's between two commands. */
   readonly mode: Mode;
+  /** Its commands without keys go to the node of this slot. */
+  readonly homeSlot: number;
   /** The user that it is logged in as. */
   readonly userName: string;
   /** Change it only in a command that `waits`. */
@@ -68,6 +71,7 @@ export interface Client extends TrackingClient {
 export interface ProxyFacts extends Receivers {
   readonly tracking: TrackingTable;
   readonly settings: ProxyCoreSettings;
+  readonly subscriberLimit: SubscriberLimit;
   /** Where clients connect. */
   readonly port: number;
   /** The id of the one node that cluster clients see. */

@@ -3,24 +3,33 @@
 import type { Command } from '@slotmesh/command-table';
 import { latin1 } from '@slotmesh/resp';
 import { listArguments } from '../protocol/arguments.ts';
-import { type Combine, largest, sameReply, smallest, sum } from '../protocol/merge-replies.ts';
+import {
+  type Combine,
+  errorOf,
+  largest,
+  sameReply,
+  smallest,
+  sum,
+} from '../protocol/merge-replies.ts';
+import type { Task } from '../runtime/task.ts';
 import { askAll, ON_EVERY_NODE, onEveryNode } from './ask-all.ts';
+import { CONFIG_GET, limitValueIn, setLimit } from './output-limit.ts';
 import { FOR_ONE_NODE } from './refused.ts';
-import type { CommandRule, CommandRules } from './rule.ts';
+import type { CommandRule, CommandRules, NodesCall } from './rule.ts';
 import { setForCluster } from './stored-definitions.ts';
 
 /** The directives that decide who may connect. */
 const PROTECTS = /^(requirepass|(master|primary)(auth|user)|tls-.*|acl.*|.*secret.*)$/i;
 
 export const SERVER_RULES: CommandRules = {
+  'config|get': CONFIG_GET,
   'config|set': {
     kind: 'nodes',
+    inWorker: setLimit,
     *run(call) {
-      const reply = yield* setForCluster(call);
-      if (reply !== null) return reply;
-      const names = listArguments(call.args).filter((_, i) => i >= 2 && i % 2 === 0);
-      const isProtection = names.some((name) => PROTECTS.test(latin1(name)));
-      return yield* isProtection ? onEveryNode(call) : ON_EVERY_NODE.run(call);
+      const reply = (yield* setForCluster(call)) ?? (yield* setOnEveryNode(call));
+      if (errorOf([reply]) === null && limitValueIn(call.args) !== '') yield* call.askWorkers();
+      return reply;
     },
   },
   'config|resetstat': ON_EVERY_NODE,
@@ -29,6 +38,12 @@ export const SERVER_RULES: CommandRules = {
   // Everything before this time is saved.
   lastsave: { kind: 'nodes', run: askAll(smallest) },
 };
+
+function setOnEveryNode(call: NodesCall): Task<Uint8Array> {
+  const names = listArguments(call.args).filter((_, i) => i >= 2 && i % 2 === 0);
+  const isProtection = names.some((name) => PROTECTS.test(latin1(name)));
+  return isProtection ? onEveryNode(call) : ON_EVERY_NODE.run(call);
+}
 
 /** By the tip `response_policy`. The logical ones concern the integers 0 and 1. */
 const COMBINED: ReadonlyMap<string, Combine> = new Map([

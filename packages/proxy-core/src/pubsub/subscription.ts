@@ -12,9 +12,6 @@ export const PREFIXES: Readonly<Record<SubscriptionKind, string>> = {
   shardChannel: 's',
 };
 
-/** A client that leaves more messages of its subscriptions unread is disconnected, as in Redis. */
-export const UNREAD_MESSAGES_MAX: number = 32 * 1024 * 1024;
-
 /** The length of a key before its name. */
 export const KIND_LENGTH = 1;
 /** The heap for a subscription without its characters: the string, and its entries for the client and for a connection. */

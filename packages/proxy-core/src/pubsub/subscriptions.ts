@@ -27,8 +27,8 @@ import { kindOfMessage } from './key-events.ts';
 import { firstError, LinkChanges } from './link-changes.ts';
 import { covers } from './message-position.ts';
 import { RepeatedMessages } from './repeated-messages.ts';
-import { UNREAD_MESSAGES_MAX } from './subscription.ts';
 import { SubscriptionLink, type SubscriptionListener } from './subscription-link.ts';
+import type { UnreadMessages } from './unread-messages.ts';
 import { groupOf, ON_ALL_PRIMARIES, ON_HUB, WantedSubscriptions } from './wanted-subscriptions.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
@@ -67,6 +67,7 @@ export interface Subscriber {
   readonly connection: Connection;
   readonly access: NodeAccess;
   readonly memory: ClientMemory;
+  readonly unread: UnreadMessages;
   readonly proxy: { readonly cluster: Cluster };
   /** Sends `bytes[start, end)` to the client. The bytes change after the call. */
   push(bytes: Uint8Array, start: number, end: number): void;
@@ -96,6 +97,7 @@ export class Subscriptions implements PrimariesWatcher {
   constructor(subscriber: Subscriber) {
     this.#subscriber = subscriber;
     this.wanted = new WantedSubscriptions(subscriber.memory);
+    subscriber.unread.subscriptions = this.wanted;
     this.#repeated = new RepeatedMessages(subscriber.proxy.cluster.time, subscriber.memory);
     subscriber.proxy.cluster.primaries.watchers.add(this);
   }
@@ -361,8 +363,9 @@ export class Subscriptions implements PrimariesWatcher {
 
   #pass(bytes: Uint8Array, start: number, end: number): void {
     if (this.#delayed === null) this.#subscriber.push(bytes, start, end);
-    else if (this.#delayed.length <= UNREAD_MESSAGES_MAX) this.#delayed.add(bytes, start, end);
-    else this.#subscriber.connection.destroy();
+    else if (this.#subscriber.unread.exceedsHardLimit(this.#delayed.length))
+      this.#subscriber.connection.destroy();
+    else this.#delayed.add(bytes, start, end);
   }
 
   readonly #listener: SubscriptionListener = {
@@ -397,6 +400,7 @@ export class Subscriptions implements PrimariesWatcher {
 
   /** Closes connections to nodes that do not answer, and moves subscriptions away from nodes that have left the cluster or are replicas. */
   #check(): void {
+    if (this.#subscriber.unread.isOverSoftLimit()) this.#subscriber.connection.destroy();
     if (this.#links.size === 0) {
       this.#checks?.cancel();
       this.#checks = undefined;

@@ -35,12 +35,17 @@ export interface ProxyCoreSettings {
   /** How long a node may take for a reply. */
   readonly nodeTimeoutSeconds: number;
   readonly maxClients: number;
+  /** A subscriber that leaves more MiB of messages unread is disconnected. 0: no limit. Default 32. */
+  readonly subscriberBufferMb?: number;
   /** Commands that take longer are in SLOWLOG. */
   readonly slowLogMs: number;
   readonly slowLogEntries: number;
   /** How long clients may stay when the proxy stops. */
   readonly drainSeconds: number;
 }
+
+/** As in Redis. */
+export const SUBSCRIBER_BUFFER_MB = 32;
 
 /** The defaults. `cluster` is empty, and has to be replaced. */
 export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
@@ -59,6 +64,7 @@ export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
   retrySeconds: 20,
   nodeTimeoutSeconds: 15,
   maxClients: 10_000,
+  subscriberBufferMb: SUBSCRIBER_BUFFER_MB,
   slowLogMs: 100,
   slowLogEntries: 128,
   drainSeconds: 0,

@@ -33,7 +33,7 @@ const SPLIT_BYTES = 640;
 const PART_BYTES = 64;
 
 /** Commands that the proxy answers itself, but that nodes can execute as well. */
-const ALSO_ON_NODES = new Set(['ping', 'echo', 'select']);
+const ALSO_ON_NODES = new Set(['ping', 'echo', 'select', 'config|get']);
 
 /** Rules that leave the command to a node. */
 const PASSED_ON: ReadonlySet<CommandRule['kind']> = new Set(['blocking', 'publish', 'source']);

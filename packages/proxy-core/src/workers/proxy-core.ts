@@ -38,7 +38,7 @@ export interface ProxyCore {
    * logs the client in.
    */
   accept(connection: Connection, id?: number, users?: readonly string[]): ConnectionHandler;
-  /** Applies `password`, `nodePassword`, `splitWrites`, `maxClients`, `drainSeconds` and the slow log's settings. The others must stay the same. */
+  /** Applies `password`, `nodePassword`, `splitWrites`, `maxClients`, `subscriberBufferMb`, `drainSeconds` and the slow log's settings. The others must stay the same. */
   changeSettings(settings: ProxyCoreSettings): void;
   report(): ProxyReport;
   /** Executes a command about the proxy for a client of another worker. Returns the reply in RESP2. */

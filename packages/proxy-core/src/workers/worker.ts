@@ -19,6 +19,7 @@ import { decodeArguments } from '../protocol/arguments.ts';
 import { takeAll } from '../protocol/merge-replies.ts';
 import { takeForwarded } from '../pubsub/invalidations.ts';
 import { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
+import { SubscriberLimit } from '../pubsub/subscriber-limit.ts';
 import { TrackingTable } from '../pubsub/tracking-table.ts';
 import type { Connection, ConnectionHandler, HostTime, Log, ProxyHost } from '../runtime/host.ts';
 import type { Peers } from '../runtime/peers.ts';
@@ -69,6 +70,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly tracking: TrackingTable;
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;
+  readonly subscriberLimit: SubscriberLimit;
   readonly rules: RuleTable = new RuleTable();
   readonly writer: ReplyWriter = new ReplyWriter();
   readonly log: Log;
@@ -96,6 +98,7 @@ class Worker implements SessionHost, ProxyCore {
     this.metrics = metrics;
     this.locks = new SlotLocks(host.time, settings.retrySeconds * 1000 + LEASE_MS);
     this.pendingSubscriptions = new PendingSubscriptions(host.time);
+    this.subscriberLimit = new SubscriberLimit(settings);
     this.cluster = new Cluster({ settings, turn, network: host.network, random, log, metrics });
     this.modes = new ModeWatch(this.cluster, settings, log);
     this.prefixedKeys = new PrefixedKeys(this.cluster);
@@ -144,6 +147,7 @@ class Worker implements SessionHost, ProxyCore {
   start(port: number): void {
     this.port = port;
     this.cluster.start();
+    if (this.peers !== null) this.subscriberLimit.learnFrom(this.peers);
   }
 
   accept(connection: Connection, id?: number, users: readonly string[] = []): ConnectionHandler {
@@ -171,6 +175,7 @@ class Worker implements SessionHost, ProxyCore {
 
   changeSettings(settings: ProxyCoreSettings): void {
     this.settings = settings;
+    this.subscriberLimit.changeSettings(settings);
     this.cluster.accesses.changeOwnPassword(settings.nodePassword);
   }
 
