@@ -70,11 +70,20 @@ export class LinkScripts {
       if (args.count < 2) continue;
       if (isWord(args, 0, 'EVALSHA') || isWord(args, 0, 'EVALSHA_RO')) {
         this.#supply(request, args, i);
-      } else if (isWord(args, 0, 'EVAL') || isWord(args, 0, 'EVAL_RO')) {
+      } else if (hasText(args)) {
         const script = this.#sent.evaluated.add(this.#user, bytesAt(args, 1));
         if (script !== undefined && !this.#known.has(script)) this.#carry(request, script);
       } else if (isWord(args, 0, 'SCRIPT')) this.#noteScriptCommand(request, args);
     }
+    args.keep();
+    args.shrink();
+  }
+
+  /** Call this when a request is held back. Its client's next EVALSHA may go to another node first. */
+  remember(request: RoutedRequest): void {
+    if (!mayHaveScripts(request)) return;
+    const args = this.#decode(request);
+    while (args.next()) if (hasText(args)) this.#sent.evaluated.add(this.#user, bytesAt(args, 1));
     args.keep();
     args.shrink();
   }
@@ -164,6 +173,10 @@ function mayHaveScripts({ command, replyCount }: RoutedRequest): boolean {
   if (command === null) return replyCount > 1;
   if (command.parent !== null) return command.fullName === 'script|load';
   return (command.flags & CommandFlag.script) !== 0;
+}
+
+function hasText(args: Arguments): boolean {
+  return args.count >= 2 && (isWord(args, 0, 'EVAL') || isWord(args, 0, 'EVAL_RO'));
 }
 
 function bytesAt({ buffer, starts, ends }: Arguments, i: number): Uint8Array {

@@ -196,7 +196,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.isOnlyAsked = isAsking && this.isOnlyAsked !== false;
     const mayWrite = this.#held.length === 0 && this.#mayWrite && !this.#opens(request);
     if (mayWrite) this.#writeRequest(request as PendingRequest);
-    else this.#held.push(request as PendingRequest);
+    else {
+      this.scripts.remember(request);
+      this.#held.push(request as PendingRequest);
+    }
   }
 
   /** Writes OPEN if the request needs it. The request then has to wait. */
