@@ -46,6 +46,7 @@ const NO_DATA: Required<LocalFacts> = {
   isLoading: () => false,
   isDurable: () => true,
   syncsEveryWrite: () => false,
+  isWriting: () => false,
   isMember: () => null,
   hasDurableWrites: () => false,
   probesClosedLinks: () => false,

@@ -48,6 +48,7 @@ export class TestNode {
         isLoading: () => false,
         isDurable: () => true,
         syncsEveryWrite: () => false,
+        isWriting: () => false,
         isMember: () => null,
         hasDurableWrites: () => false,
         probesClosedLinks: () => false,

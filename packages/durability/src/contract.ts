@@ -172,6 +172,8 @@ export interface ElectionFacts {
   hasJustStarted?(): boolean;
   /** Whether this primary serves nothing, because a replica has a better copy. @internal */
   hasSteppedDown?(): boolean;
+  /** Whether this primary serves nothing, because a script does not end. @internal */
+  isStuckInScript?(): boolean;
   /** Whether this node cannot write one of its files, or has waited too long for one. */
   isDiskFailing(): boolean;
   /** Positive if another node of this shard has a better copy than this one, negative for a worse one. Default, and null: the offsets decide. @internal */

@@ -48,7 +48,8 @@ export class Resignation {
     this.#stalledMs = patienceMs === null ? 0 : this.#stalledMs + (isSaving ? 0 : elapsedMs);
     const isStuck =
       (state.isDown || isAside) && patienceMs !== null && this.#stalledMs >= patienceMs;
-    this.isDue = isStuck || this.#diskMs > options.memberTimeoutMs;
+    const isInScript = isOn && electionFacts.isStuckInScript?.() === true;
+    this.isDue = isStuck || isInScript || this.#diskMs > options.memberTimeoutMs;
   }
 
   /** Slow work is no failure. A successor would have to wait for the same load, begin the synchronization again, or undo the rollback. */

@@ -187,6 +187,8 @@ export interface FailoverFacts {
   replicationOffset(): number;
   /** Whether a crash would keep all that this replica has applied. It waits for that before it replaces a primary that is alive. Default: true. */
   isDurable?(): boolean;
+  /** Whether a script of this primary may still write, although its clients are paused. Default: false. @internal */
+  isWriting?(): boolean;
   /** Whether writes are promised to survive any crash. Then a replica waits for {@link isDurable} also if its primary has failed. Default: false. */
   syncsEveryWrite?(): boolean;
   /**

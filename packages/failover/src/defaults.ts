@@ -48,6 +48,7 @@ export function withDefaultFacts(facts: FailoverFacts): CompleteFacts {
     keyCount: () => facts.keyCount(),
     keyCountInSlot: (slot) => facts.keyCountInSlot(slot),
     isDurable: () => facts.isDurable?.() ?? true,
+    isWriting: () => facts.isWriting?.() ?? false,
     syncsEveryWrite: () => facts.syncsEveryWrite?.() ?? false,
     isMember: () => facts.isMember?.() ?? null,
   };

@@ -117,6 +117,7 @@ export class ManualFailover {
       if (!this.canStart && this.#primaryOffset === -1) effects.push({ kind: 'pingPrimary' });
       return;
     }
+    if (this.#facts.isWriting()) return;
     // One tick after the request no write is in progress, so the offset is final. It is sent
     // repeatedly, because messages may be lost.
     this.isPaused = true;

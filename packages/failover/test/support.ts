@@ -47,6 +47,7 @@ export class Facts implements Required<FailoverFacts> {
   syncsAlways = false;
   member: boolean | null = null;
   isDurable = (): boolean => this.synced;
+  isWriting = (): boolean => false;
   syncsEveryWrite = (): boolean => this.syncsAlways;
   isMember = (): boolean | null => this.member;
   replicationOffset = (): number => this.offset;

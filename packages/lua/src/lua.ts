@@ -259,6 +259,8 @@ export class Lua {
 
   #whenMemoryTaken(bytes: number, neededBytes: number): void {
     const { memoryMaxBytes = MEMORY_DEFAULT_BYTES, heapBytes, onMemory } = this.#options;
+    // A few steps on large values take as long as many steps on small ones.
+    if (bytes > 0 && isProgramRunning()) this.endSteps();
     if (onMemory !== undefined) {
       if (isProgramRunning() || this.#isCompiling) onMemory(neededBytes);
       return;

@@ -83,7 +83,15 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       purgeMemory: () => host.process.collectGarbage(),
       allocatorReport: () => host.process.heapReport(),
       clientEvicted: (client) => notices.clientEvicted(client),
-      later: (task) => host.time.soon(() => server.guard.run('running a script', task)),
+      later: (task) =>
+        host.time.soon(() =>
+          server.guard.run('running a script', () => {
+            // The news of a successor has to end the script. Otherwise its next call would fail, and hide the cause.
+            if (server.slowScripts.isOverdue) server.turn.settle();
+            task();
+          }),
+        ),
+      slowScripts: server.slowScripts,
       scriptLogged: (level, text) => log[level](text),
     },
     debug: {

@@ -16,7 +16,8 @@ export function notReadyReason(server: ServerParts): string | null {
   if (state === 'stopping' || state === 'over') return 'the server is shutting down';
   if (state !== 'running' || persistence.isLoading) return 'the data are being loaded';
   if (cluster?.definitions?.isComparing) return 'users and functions are being compared';
-  if (processor.availability.isBusy) return 'a slow script is running';
+  if (processor.availability.isBusy && !server.slowScripts.holdsClients)
+    return 'a slow script is running';
   // A retired node must not hold up a rollout.
   if (cluster?.automation?.isRetired) return null;
   const reason = serviceObstacle(server);

@@ -129,6 +129,7 @@ export function openCluster(
         lastPrimaryInteractionMs: () => server.replication.completeUntilMs,
         isLoading: () => server.persistence.isLoading || server.replication.isTorn || lacksBase(),
         isDurable: () => feed.isAllSynced,
+        isWriting: () => server.slowScripts.outlastsPauses,
         syncsEveryWrite: () => feed.policy === 'always',
         isMember: () => server.cluster?.durable?.isMember ?? null,
         probesClosedLinks: () => (server.cluster?.durable?.machine.liveRecords.length ?? 0) > 0,

@@ -50,6 +50,14 @@ export class RoleChanges {
     replication.position.emptied();
   }
 
+  /** A script has ended during the pause of a manual failover. Its reply needs a mark, which only the start of a pause appends. */
+  #markScript(): void {
+    const { replication } = this.#parts.server;
+    if (!replication.machine.isPaused) return;
+    replication.pause(false);
+    replication.pause(true);
+  }
+
   carryOut(effect: RoleEffect): void {
     const { replication, processor, clocks, config, keyspace } = this.#parts.server;
     switch (effect.kind) {
@@ -67,6 +75,8 @@ export class RoleChanges {
         if (config.isOn('cluster-write-lease')) processor.pauseKeys(untilMs);
         else processor.pauseWrites('failover', untilMs);
         replication.pause(true);
+        if (this.#parts.server.slowScripts.outlastsPauses)
+          processor.whenIdle(() => this.#markScript());
         break;
       }
       case 'resumeWrites':

@@ -6,6 +6,7 @@ import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
 import { type OptionRules, option } from '@slotmesh/machine/internal';
 import type { Clients } from './clients/clients.ts';
+import type { SlowScripts } from './clients/slow-scripts.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import type { Config } from './config/config.ts';
 import type { DirectiveName } from './config/table/names.ts';
@@ -68,6 +69,8 @@ export interface ServerParts {
   readonly persistence: Persistence;
   /** @internal */
   readonly lostWrites: LostWrites;
+  /** @internal */
+  readonly slowScripts: SlowScripts;
   readonly exports: SlotExports;
   readonly keyspace: Keyspace;
   readonly cluster: ClusterNode | null;

@@ -8,6 +8,7 @@ import type { Keyspace } from '@slotmesh/keyspace';
 import { MemoryKeyspace } from '@slotmesh/keyspace/internal';
 import { readOptions } from '@slotmesh/machine/internal';
 import { Clients } from './clients/clients.ts';
+import { SlowScripts } from './clients/slow-scripts.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';
 import { commandPorts } from './command-ports.ts';
@@ -65,6 +66,8 @@ export class Server implements ServerParts {
   readonly persistence: Persistence;
   /** The writes that this node has given up. @internal */
   readonly lostWrites: LostWrites;
+  /** @internal */
+  readonly slowScripts: SlowScripts;
   /** Atomic migrations of slots to other nodes. */
   readonly exports: SlotExports;
   readonly keyspace: Keyspace;
@@ -120,6 +123,10 @@ export class Server implements ServerParts {
     const withholdsData = (): boolean => this.#cluster?.core.withholdsData ?? false;
 
     // Each part gets those that exist already. A function stands for a part that is made later.
+    this.slowScripts = new SlowScripts({
+      ...runtime,
+      isDurable: () => !!this.#cluster?.durable?.era && !this.persistence.isLoading,
+    });
     this.security = new LinkSecurity({
       ...runtime,
       secretsChanged: () => {
@@ -272,6 +279,7 @@ export class Server implements ServerParts {
       processor: this.processor,
       auth: this.#ports.auth,
       replicas: this.replication,
+      slowScripts: this.slowScripts,
       barrier: this.#barrier,
       security: this.security,
       clusterConnections: () =>
@@ -484,6 +492,11 @@ export class Server implements ServerParts {
     };
     const automation = this.#cluster?.automation;
     const end = (): void => {
+      // A script that runs in one piece would delay the shutdown too.
+      if (this.slowScripts.holdsClients && request.save !== 'nosave') {
+        this.slowScripts.hold(() => this.state === 'stopping' && end());
+        return;
+      }
       const last = automation?.protectLastCopy(request) ?? request;
       this.processor.endScript(this.#shutdown.saves(last), () =>
         this.#shutdown.prepare(last, prepared),

@@ -262,6 +262,8 @@ export class Calls implements CommandCaller {
   #awaitWrites({ session, command }: CommandContext, args: Arguments, hasReceipt: boolean): void {
     const { keyPositions, filePositions, durableReplies, availability } = this.#server;
     const showsData = keyPositions.noteCommand(command, args, availability.isBusy);
+    // A paused unit has no reply yet. The client's earlier replies must not wait for its end.
+    if (availability.isBusy && session.waitsFor?.kind === 'script') return;
     if (showsData) filePositions?.noteRead(session, keyPositions.position);
     if (hasReceipt) durableReplies?.awaitMembers(session);
     else if (showsData) durableReplies?.noteCommand(session, command, keyPositions);

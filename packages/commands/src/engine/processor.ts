@@ -486,6 +486,12 @@ export class Processor {
     this.#server.observer.noteLatency(event, milliseconds);
   }
 
+  /** The paused script ends, and this error is the only reply of its unit. The caller makes sure that no write of the unit survives. @internal */
+  withdrawScript(error: string): void {
+    this.#gate.unit.withdrawal = error;
+    this.#server.stopScript(error);
+  }
+
   /**
    * The server ends. A script that is paused does not go on, unless it has written and the data are to be saved: the file must not hold half
    * of its writes. `then` is called when nothing runs any more.

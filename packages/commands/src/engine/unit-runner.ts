@@ -177,7 +177,8 @@ export class UnitRunner {
     const { pause, ports } = this.#server;
     const goOn = (): void => {
       // A failover waits until nothing writes any more.
-      if (pause.holdsFlags(flags)) pause.whenWeaker(() => ports.server.later(goOn));
+      const isHeld = pause.holdsFlags(flags) && !ports.server.slowScripts?.outlastsPauses;
+      if (isHeld) pause.whenWeaker(() => ports.server.later(goOn));
       else if (this.#goOn(session, command, args)) ports.server.later(goOn);
     };
     ports.server.later(goOn);

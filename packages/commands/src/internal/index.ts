@@ -20,5 +20,6 @@ export type { PersistenceFacts, PersistencePort } from '../ports/persistence-por
 export type { AuthPort, ClockPort, Ports, ServerFacts, ServerPort } from '../ports/ports.ts';
 export type { ReplicationPort } from '../ports/replication-port.ts';
 export { type SingleShardPort, STAYS_ONE_SHARD } from '../ports/single-shard-port.ts';
+export type { SlowScriptPort } from '../ports/slow-script-port.ts';
 export { KEY_LOCKING } from '../scripting/script-flags.ts';
 export { SETTING_DEFAULTS } from '../services/settings.ts';

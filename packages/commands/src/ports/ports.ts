@@ -24,6 +24,7 @@ import type { LostWritesPort } from './lost-writes-port.ts';
 import type { PersistencePort } from './persistence-port.ts';
 import type { ReplicationPort } from './replication-port.ts';
 import type { SlotExportPort } from './slot-export-port.ts';
+import type { SlowScriptPort } from './slow-script-port.ts';
 import type { TransferPort } from './transfer-port.ts';
 
 /** Everything that commands need of their surroundings. */
@@ -266,6 +267,8 @@ export interface ServerPort {
   purgeMemory(): void;
   /** Runs a task in a later turn, after pending input has been read. A slow script resumes this way. */
   later(task: () => void): void;
+  /** @internal */
+  readonly slowScripts?: SlowScriptPort;
   /** A script has called `redis.log`. The text has a character per byte. */
   scriptLogged(level: 'debug' | 'verbose' | 'notice' | 'warning', text: string): void;
   /** A client is being closed because of `maxmemory-clients`; `client` is its line of CLIENT LIST. Null: none is left. */

@@ -3,6 +3,7 @@
 
 import { sha1Hex } from '@slotmesh/acl';
 import {
+  chargeMemory,
   formatNumber,
   LuaError,
   type LuaFunction,
@@ -97,7 +98,9 @@ export function runningFields(server: ServerState, calls: ScriptCalls): Fields {
     },
     sha1hex: (...args) => {
       if (args.length !== 1) throw tableError('wrong number of arguments');
-      return sha1Hex(latin1Bytes(toText(args[0]) ?? ''));
+      const text = toText(args[0]) ?? '';
+      chargeMemory(text.length);
+      return sha1Hex(latin1Bytes(text));
     },
     error_reply: (...args) => {
       const [text] = args;

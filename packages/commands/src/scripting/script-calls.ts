@@ -29,6 +29,8 @@ import { ScriptFlag } from './script-flags.ts';
 
 /** Calls between two looks at the clock: a single one may take a millisecond. */
 const CALLS_PER_LOOK = 100;
+/** A command without the flag `fast` counts as this many calls, because it may walk a large value or all keys. */
+const SLOW_CALL_WEIGHT = 25;
 /** An ordinary script sees one time, as in Valkey. One that waits for a time, as it can in Redis 7.0, must not block the node for seconds. */
 const TIME_STEP_US = 100_000;
 
@@ -111,6 +113,10 @@ export class ScriptCalls {
     return this.#timeUs;
   }
 
+  get #hasSlices(): boolean {
+    return Number.isFinite(this.#server.ports.server.slowScripts?.sliceMs);
+  }
+
   /** Whether the script can begin again in another form. */
   get mayPause(): boolean {
     return !this.#isInParts;
@@ -145,7 +151,7 @@ export class ScriptCalls {
     this.#hasEffects = false;
     // The stream of the primary is not held up, so its scripts run in one part.
     const isOfStream = this.#isObeyed && caller !== this.#server.availability.replaySession;
-    this.#isInParts = isOfStream || settings.busyThresholdMs <= 0;
+    this.#isInParts = isOfStream || (settings.busyThresholdMs <= 0 && !this.#hasSlices);
     this.#isLogged = !this.#isInParts;
     this.#trace = 0;
     const { session } = this;
@@ -258,7 +264,8 @@ export class ScriptCalls {
   ): LuaValue {
     const context = this.#context;
     if (context === null) throw new LuaError(plainError(NOT_RUNNING));
-    if (--this.#callsToLook < 0) {
+    this.#callsToLook -= ((command?.flags ?? 0) & CommandFlag.fast) !== 0 ? 1 : SLOW_CALL_WEIGHT;
+    if (this.#callsToLook < 0) {
       this.#callsToLook = CALLS_PER_LOOK;
       this.#look();
     }

@@ -4,6 +4,9 @@
 // form that can be paused. It gets the replies that it has had before (reply-log.ts), so no command runs twice. From then on it runs in
 // parts, in turns of its own. The server goes on meanwhile, and tells clients that it is busy. A script that was slow begins in that form
 // the next time.
+//
+// A host may need its turns earlier (ports/slow-script-port.ts). Its slice then takes the place of the threshold. Many scripts in one turn
+// can use up a slice too, and the next ones of that turn begin in the form that can be paused.
 
 import {
   chargeMemory,
@@ -103,6 +106,12 @@ export class ScriptRunner {
   #startedUs = 0;
   /** Until when the present part may run. */
   #partEndUs = 0;
+  /** When a script of this turn has looked at the clock first, 0 = not yet. Only for a host with slices. */
+  #turnStartUs = 0;
+  /** How long the present script may run in one piece. It is read at the script's first look at the clock. */
+  #pieceUs = 0;
+  /** The present script has not passed the threshold in the log yet. */
+  #owesWarning = false;
 
   constructor(server: ServerState, memory: ScriptMemory) {
     this.#server = server;
@@ -113,13 +122,34 @@ export class ScriptRunner {
   /** Called from time to time while a script runs. */
   readonly look = (): void => {
     const nowUs = this.#server.ports.clock.monotonicUs();
-    if (this.#startedUs === 0) this.#startedUs = nowUs;
+    if (this.#startedUs === 0) this.#startTiming(nowUs);
     if (this.long !== null) {
       if (nowUs >= this.#partEndUs) this.long.task.kind.lua.endSteps();
-    } else if (nowUs - this.#startedUs >= this.#limitUs && this.calls.mayPause) {
+    } else if (nowUs - this.#startedUs >= this.#pieceUs && this.calls.mayPause) {
       throw new ScriptPause();
     }
   };
+
+  #startTiming(nowUs: number): void {
+    const sliceUs = this.#sliceUs;
+    this.#startedUs = nowUs;
+    this.#pieceUs = Math.min(this.#limitUs, sliceUs);
+    if (this.#turnStartUs !== 0 || sliceUs === Number.POSITIVE_INFINITY) return;
+    this.#turnStartUs = nowUs;
+    this.#server.ports.server.later(() => {
+      this.#turnStartUs = 0;
+    });
+  }
+
+  get #sliceUs(): number {
+    return (this.#server.ports.server.slowScripts?.sliceMs ?? Number.POSITIVE_INFINITY) * 1000;
+  }
+
+  /** What the earlier scripts of this turn have left of the host's slice. */
+  get #leftUs(): number {
+    if (this.#turnStartUs === 0) return this.#sliceUs;
+    return this.#turnStartUs + this.#sliceUs - this.#server.ports.clock.monotonicUs();
+  }
 
   get #limitUs(): number {
     const { busyThresholdMs } = this.#server.settings;
@@ -139,9 +169,10 @@ export class ScriptRunner {
     try {
       if (args.ends[args.count - 1] - args.starts[0] > UNCHECKED_BYTES_MAX)
         this.#checkArguments(args);
-      if (runnable.isSlow && calls.mayPause) {
+      const isTurnOver = this.#turnStartUs !== 0 && this.#leftUs <= 0;
+      if ((runnable.isSlow || isTurnOver) && calls.mayPause) {
         this.#beginInParts(args, task);
-        this.#runPart(context, this.#limitUs);
+        this.#runPart(context, Math.min(this.#limitUs, this.#leftUs));
         return;
       }
       const keys = tableOfArguments(args, FIRST_KEY, FIRST_KEY + keyCount);
@@ -185,10 +216,8 @@ export class ScriptRunner {
 
   // ---- scripts that run for long -----------------------------------------------------------------------------------
 
-  #logSlow({ kind, runnable }: ScriptTask): void {
+  #logSlow({ kind, runnable }: ScriptTask, elapsedMs: number): void {
     const { ports } = this.#server;
-    const nowUs = ports.clock.monotonicUs();
-    const elapsedMs = Math.floor((nowUs - (this.#startedUs || nowUs)) / 1000);
     const word = kind.isEval ? 'SCRIPT' : 'FUNCTION';
     ports.server.scriptLogged(
       'warning',
@@ -198,7 +227,6 @@ export class ScriptRunner {
   }
 
   #beginAgain(context: CommandContext, args: Arguments, task: ScriptTask): void {
-    this.#logSlow(task);
     try {
       this.#beginInParts(args, task);
       this.#pause(context);
@@ -213,19 +241,29 @@ export class ScriptRunner {
     const { kind, runnable, keyCount } = task;
     const { clock } = this.#server.ports;
     runnable.isSlow = true;
+    this.#owesWarning = true;
     const kept = new KeptArguments(args);
     this.calls.beginAgain(kept);
     kind.lua.random.restore();
     const keys = tableOfArguments(kept, FIRST_KEY, FIRST_KEY + keyCount);
     const parameters = kind.prepare(runnable, keys, kept);
     const execution = kind.lua.start(kind.pausable(runnable), ...parameters);
-    const startedUs = this.#startedUs === 0 ? clock.monotonicUs() : this.#startedUs;
+    if (this.#startedUs === 0) this.#startTiming(clock.monotonicUs());
+    const startedUs = this.#startedUs;
     const { nowMs } = this.#server;
     const isFunction = !kind.isEval;
     this.long = { task, args: kept, execution, startedUs, nowMs, isFunction, refusal: null };
   }
 
   #pause(context: CommandContext): void {
+    const { task, startedUs } = this.long as LongScript;
+    const { clock, server } = this.#server.ports;
+    const elapsedUs = clock.monotonicUs() - startedUs;
+    if (this.#owesWarning && elapsedUs >= this.#limitUs) {
+      this.#owesWarning = false;
+      this.#logSlow(task, Math.floor(elapsedUs / 1000));
+    }
+    server.slowScripts?.paused(elapsedUs / 1000);
     this.calls.pause();
     this.#server.availability.setBusy(true);
     // EXEC waits for the scripts in it.
@@ -262,13 +300,14 @@ export class ScriptRunner {
     const { observer, ports } = this.#server;
     const { isBusy } = this.#server.availability;
     const tookUs = ports.clock.monotonicUs() - startedUs;
-    task.runnable.isSlow = tookUs >= this.#limitUs;
+    task.runnable.isSlow = tookUs >= this.#pieceUs;
     // The first part was not timed, because the command was not over.
     if (isBusy) observer.took(context.command, context.session, args, tookUs);
     this.#end();
   }
 
   #end(): void {
+    if (this.#server.availability.isBusy) this.#server.ports.server.slowScripts?.ended();
     this.long = null;
     this.running = null;
     this.#server.availability.setBusy(false);

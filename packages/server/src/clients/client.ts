@@ -19,6 +19,7 @@ import type { Connection, ConnectionHandler, HostTime } from '../runtime/host.ts
 import type { Output } from '../runtime/turn.ts';
 import { KeptInput } from './kept-input.ts';
 import { type OutputLimits, OutputMeter } from './output-meter.ts';
+import type { SlowScripts } from './slow-scripts.ts';
 import type { Traffic } from './traffic.ts';
 
 /**
@@ -65,6 +66,7 @@ export interface ClientOwner {
   readonly time: HostTime;
   readonly traffic: Traffic;
   readonly barrier: ReplyBarrier;
+  readonly slowScripts: SlowScripts;
   /** Whether clients have to log in. */
   readonly asksForPassword: boolean;
   commandLimits(trusted: boolean): CommandLimits;
@@ -228,7 +230,7 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
   };
 
   /** Has the rest of what was received executed later. Timers and other clients have a turn in between. */
-  #postpone(brake: PublisherBrake | null = null): void {
+  #postpone(brake: PublisherBrake | SlowScripts | null = null): void {
     const { time } = this.#owner;
     this.#isBehind = true;
     this.#isPostponed = true;
@@ -240,12 +242,16 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
 
   #execute(): void {
     const { session } = this;
-    const { clocks, barrier } = this.#owner;
+    const { clocks, barrier, slowScripts } = this.#owner;
     const { publishers } = barrier;
     publishers.isPulled = false;
     const processor = this.#processor;
     try {
       for (;;) {
+        if (slowScripts.holdsClients && !session.isWaiting && !session.isReplica) {
+          this.#postpone(slowScripts);
+          return;
+        }
         // A client that logs in gets other limits, so commands are not read ahead before that.
         if (!this.#isTrusted && session.authenticated) this.#trust();
         if (!processor.readBatch(session, this.#decoder, !this.#isTrusted)) break;
@@ -303,7 +309,10 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
    */
   onFinished(): void {
     this.#hasFinished = true;
-    if (this.session.isWaiting) {
+    const { waitsFor } = this.session;
+    // A script that runs in one piece answers before the server notices this.
+    if (waitsFor?.kind === 'script' && this.#owner.slowScripts.holdsClients) return;
+    if (waitsFor !== null) {
       this.close();
       return;
     }
@@ -496,7 +505,8 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
   idleMs(nowMs: number): number {
     const { unsentBytes } = this.connection;
     const hasTraffic = this.#chunks !== this.#chunksSeen || unsentBytes !== this.#unsentSeen;
-    if (hasTraffic || this.#held.isWaiting || this.connection.relayedBytes) {
+    const isHeldUp = this.#isPostponed && this.#owner.slowScripts.holdsClients;
+    if (hasTraffic || isHeldUp || this.#held.isWaiting || this.connection.relayedBytes) {
       this.#chunksSeen = this.#chunks;
       this.#unsentSeen = unsentBytes;
       this.#activeMs = nowMs;

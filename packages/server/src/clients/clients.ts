@@ -26,6 +26,7 @@ import {
 } from './client.ts';
 import { DENIED } from './denied.ts';
 import { NO_OUTPUT_LIMITS, type OutputLimits } from './output-meter.ts';
+import type { SlowScripts } from './slow-scripts.ts';
 import { noTraffic, type Traffic } from './traffic.ts';
 
 /** A client that has not logged in needs no more than a few errors. */
@@ -66,6 +67,8 @@ export interface ClientsParts {
   readonly turn: Turn;
   readonly replicas: ReplicaListener;
   readonly barrier: ReplyBarrier;
+  /** @internal */
+  readonly slowScripts: SlowScripts;
   readonly security: LinkSecurity;
   /** Connections that the cluster bus has or needs; null without a cluster. */
   readonly clusterConnections: () => number | null;
@@ -79,6 +82,8 @@ export class Clients implements ClientOwner {
   readonly clocks: Clocks;
   readonly time: HostTime;
   readonly barrier: ReplyBarrier;
+  /** @internal */
+  readonly slowScripts: SlowScripts;
   readonly traffic: Traffic = noTraffic();
   readonly #parts: ClientsParts;
   readonly #clients = new Set<Client>();
@@ -98,6 +103,7 @@ export class Clients implements ClientOwner {
     this.clocks = parts.clocks;
     this.time = parts.time;
     this.barrier = parts.barrier;
+    this.slowScripts = parts.slowScripts;
     this.#readLimits();
     parts.config.onChange(
       ['client-output-buffer-limit', 'proto-max-bulk-len', 'client-query-buffer-limit'],

@@ -7,6 +7,8 @@ const NODE_TIMEOUT_MS = 2000;
 /** The nodes of the first shard. */
 export const [P, R1, R2] = [0, 3, 6];
 export const ALWAYS = { appendonly: 'yes', appendfsync: 'always' };
+/** How long a script takes by logging the word `compute`. Its node does nothing else meanwhile, and time passes for the others. */
+export const COMPUTE_MS = 10;
 /** What a command gets whose connection is closed. */
 export const CLOSED = Symbol('closed');
 
@@ -21,6 +23,8 @@ interface Options {
 
 export class DurableCluster extends MemoryCluster {
   readonly shard: readonly number[];
+  /** By node: how far its clocks are ahead, because it computes. */
+  readonly #aheadMs = new Map<number, number>();
 
   constructor({ primaries = 3, replicas = 2, directives, isOn = true, seed = 1 }: Options = {}) {
     super({
@@ -30,7 +34,10 @@ export class DurableCluster extends MemoryCluster {
       delayMs: 1,
       directives: { 'cluster-node-timeout': String(NODE_TIMEOUT_MS), ...directives },
       // A script takes a millisecond by logging this word.
-      log: (node, line) => line.endsWith('work') && this.nodes[node].leap(1),
+      log: (node, line) => {
+        if (line.endsWith('work')) this.nodes[node].leap(1);
+        else if (line.endsWith('compute')) this.#compute(node);
+      },
     });
     this.shard = Array.from({ length: 1 + replicas }, (_, index) => index * primaries);
     if (!isOn) return;
@@ -38,6 +45,23 @@ export class DurableCluster extends MemoryCluster {
     for (const node of leaders) this.until(() => this.ask(node, 'CLUSTER DURABLE ON') === 'OK');
     this.until(() => leaders.every((node) => this.status(node).mode === 'on'));
     this.advance(10);
+  }
+
+  #compute(index: number): void {
+    const node = this.nodes[index];
+    const beforeMs = this.#aheadMs.get(index) ?? 0;
+    this.#aheadMs.set(index, beforeMs + COMPUTE_MS);
+    node.leap(COMPUTE_MS);
+    if (beforeMs > 0) return;
+    node.pause();
+    this.time.after(0, () => {
+      const aheadMs = this.#aheadMs.get(index) ?? 0;
+      this.time.after(aheadMs, () => {
+        this.#aheadMs.delete(index);
+        node.leap(-aheadMs);
+        node.resume();
+      });
+    });
   }
 
   /** The reply to a command whose words are separated by blanks. */

@@ -84,6 +84,8 @@ export class ServerElectionFacts implements ElectionFacts {
   mayStand(): boolean {
     const { cluster, server } = this.#parts;
     const isWilling = !cluster.core.options.replicaNoFailover && !server.persistence.isEnding;
+    // It could not serve, and has not applied all that it has received.
+    if (server.processor.availability.isBusy) return false;
     return isWilling && cluster.saveError === null && !cluster.isLoading && !this.awaitsLoad;
   }
 
@@ -105,6 +107,10 @@ export class ServerElectionFacts implements ElectionFacts {
 
   hasSteppedDown(): boolean {
     return this.#parts.cluster.core.hasSteppedDown;
+  }
+
+  isStuckInScript(): boolean {
+    return this.#parts.server.slowScripts.isOverdue;
   }
 
   isDiskFailing(): boolean {

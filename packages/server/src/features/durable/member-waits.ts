@@ -15,6 +15,9 @@ import type { DurableParts } from './parts.ts';
 /** Published messages beyond this are dropped while they wait. Their delivery is at most once anyway. */
 const PUBLISHED_BYTES_MAX = 64 * 1024 * 1024;
 
+const OVERDUE =
+  'ERR The script has run for too long, so its primary was replaced. The new primary has none of its writes';
+
 /** The state of the rules. */
 export interface ShardProgress {
   readonly holdsReplies: boolean;
@@ -32,6 +35,8 @@ export class MemberWaits implements ReplySource {
   readonly #replies = new PositionWaits();
   readonly #published = new PositionWaits();
   readonly #synced = new SyncedOffset();
+  /** Where the file and the stream were at the last look outside of a script. */
+  readonly #complete = { position: 0, offset: -1 };
   #publishedBytes = 0;
   /** What was safe once stays so, also while a new term is being won. */
   #releasedOffset = 0;
@@ -118,7 +123,12 @@ export class MemberWaits implements ReplySource {
     const { server, appendOnly } = this.#parts;
     // A file that ends inside a transaction has none of it.
     if (!server.processor.availability.isBusy) {
+      this.#complete.position = appendOnly.position;
+      this.#complete.offset = server.replication.offset;
       this.#synced.update(appendOnly, server.replication.offset);
+    } else if (this.#complete.offset > this.#synced.offset) {
+      const { position, offset } = this.#complete;
+      this.#synced.update({ position, syncedPosition: appendOnly.syncedPosition }, offset);
     }
     return Math.min(safeOffset, this.#synced.offset);
   }
@@ -128,6 +138,7 @@ export class MemberWaits implements ReplySource {
     for (const session of this.#parts.server.processor.clients) session.awaitedOffset = 0;
     this.#releasedOffset = 0;
     this.#synced.clear();
+    this.#complete.offset = -1;
     this.#replies.saved(Number.POSITIVE_INFINITY);
     this.#published.saved(Number.POSITIVE_INFINITY);
     this.#shard.reads.releaseAll();
@@ -135,14 +146,18 @@ export class MemberWaits implements ReplySource {
 
   /** Closes the connections that wait. An error would make their clients repeat a write that may survive. */
   abandon(): void {
-    const { processor, replication } = this.#parts.server;
+    const { processor, replication, slowScripts } = this.#parts.server;
+    const { topology } = this.#parts.cluster;
+    // The stream never gets the end of this script. After a closed connection, its client would send it to the successor.
+    const isWithdrawn = slowScripts.isOverdue && topology.isReplica(topology.self);
+    if (isWithdrawn) processor.withdrawScript(OVERDUE);
     const hasUnsafeWrites = replication.offset > this.#releasedOffset;
     const clientCount = processor.clients.size;
     for (const session of [...processor.clients]) {
       const isUnsafe =
         session.awaitedOffset > this.#releasedOffset ||
         (session.awaitedMark > 0 && session.reply.length > 0) ||
-        session.waitsFor?.kind === 'script' ||
+        (session.waitsFor?.kind === 'script' && !isWithdrawn) ||
         (hasUnsafeWrites && session.reply.length > 0 && !replication.isReplicaConnection(session));
       session.awaitedOffset = 0;
       session.awaitedMark = 0;
@@ -150,6 +165,7 @@ export class MemberWaits implements ReplySource {
     }
     this.#releasedOffset = 0;
     this.#synced.clear();
+    this.#complete.offset = -1;
     this.#replies.failed();
     this.#published.failed();
     this.#shard.reads.abandon();
