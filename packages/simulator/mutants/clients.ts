@@ -219,7 +219,7 @@ export const CLIENTS: readonly Mutant[] = [
     breaks: 'The proxy runs a script again that has answered with TRYAGAIN itself.',
     edits: [
       {
-        file: 'proxy-core/src/nodes/node-link.ts',
+        file: 'proxy-core/src/nodes/link-replies.ts',
         find: 'router.executed(nowMs, request, bytes,',
         replace: 'router.replied(nowMs, request, bytes,',
       },

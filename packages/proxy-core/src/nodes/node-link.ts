@@ -1,9 +1,5 @@
 // Hot path: per command. One connection to a node. Requests are sent without waiting for earlier replies.
 //
-// A script can return any error after it has written, also the very words of a redirection. So it is sent between MULTI and EXEC:
-// its own reply then comes inside an array, and a bare error proves that it has not run. Where a node refuses that (the user may not
-// call MULTI, or Redis 7.0 has no memory left to queue a command), the script is sent bare, and is never repeated.
-//
 // Requests are held back while the link connects, waits for the answer to OPEN (`link-receipts.ts`), or has stalled. If the node never
 // answers, they have not run and cannot be the cause, so they can go to its successor. If it answers, those whose clients have gone are
 // not written. A stalled link sends only empty lines: a machine that has restarted answers them with a reset.
@@ -12,30 +8,16 @@
 // refuses one request differs from an address that closes every connection.
 
 import { encodeCommand, ProtocolError } from '@slotmesh/resp';
-import {
-  type ClusterNode,
-  RawReplies,
-  type RoutedRequest,
-  readRedirection,
-  refusalOf,
-} from '@slotmesh/router';
+import { type ClusterNode, RawReplies, type RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
 import type { ReplyObserver } from '../metrics/metrics.ts';
-import { concatBytes, startsWith, utf8Bytes } from '../runtime/bytes.ts';
+import { concatBytes, utf8Bytes } from '../runtime/bytes.ts';
 import type { Connection, ConnectionHandler, Timer } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
-import {
-  BatchReplies,
-  batchError,
-  causeOf,
-  isTransaction,
-  lacksDisk,
-  lacksReplicas,
-  refusalInScript,
-} from './batch-replies.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
-import { END_RECEIPTS, LinkReceipts, lacksReceipts } from './link-receipts.ts';
+import { END_RECEIPTS, LinkReceipts } from './link-receipts.ts';
+import { LinkReplies, MULTI } from './link-replies.ts';
 import { LinkScripts, runsScript } from './link-scripts.ts';
 import type { LostRequest, RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
@@ -44,18 +26,12 @@ import { STALL_MS } from './silence-limits.ts';
 const MINUS = 0x2d;
 const GREATER = 0x3e;
 const ASKING: Uint8Array = encodeCommand(['ASKING']);
-const MULTI: Uint8Array = encodeCommand(['MULTI']);
 const EXEC: Uint8Array = encodeCommand(['EXEC']);
 const PING: Uint8Array = encodeCommand(['PING']);
 /** A node ignores it, and sends no reply. */
 const EMPTY_LINE: Uint8Array = utf8Bytes('\r\n');
 const READWRITE: Uint8Array = encodeCommand(['READWRITE']);
 const READONLY: Uint8Array = encodeCommand(['READONLY']);
-/** The length of `*1\r\n`, which comes before the reply of a script in that of EXEC. */
-const ARRAY_OF_ONE_BYTES = 4;
-const MAYBE_REDIRECTED: Uint8Array = utf8Bytes(
-  '-ERR the script was redirected or has returned a redirection, and the proxy needs MULTI and EXEC to tell which\r\n',
-);
 /** How long a node has to close its side of a connection that was half-closed. */
 const HALF_CLOSED_MS_MAX = 1_000;
 /** Longer requests and replies are passed on without a copy. */
@@ -85,21 +61,14 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   readonly #output: Output;
   readonly #replies: RawReplies = new RawReplies(COPIED_BYTES_MAX);
   readonly #requests: RequestQueue = new RequestQueue();
+  readonly #reader: LinkReplies;
   readonly #greeting: Greeting;
   /** Replies to the greeting that are still missing. Requests wait for them. */
   #greetingsMissing: number;
   #state: LinkState = 'connecting';
   readonly #kind: LinkKind;
-  readonly #batch: BatchReplies = new BatchReplies();
   /** Whether the last entry that was written is the MULTI of a script. */
   #owesExec = false;
-  /** Whether the first request is a script between MULTI and EXEC. */
-  #isInScript = false;
-  /** The reply of that script, if MULTI was refused. */
-  #bareReply: Uint8Array | null = null;
-  #mayUseMulti = true;
-  /** Scripts that the node had no memory to queue. */
-  #unqueued: WeakSet<RoutedRequest> | null = null;
   /** Set by {@link halfClose}. */
   #halfClosed: { readonly timer: Timer; readonly onClosed: () => void } | null = null;
   /** Whether the next reply shows how long the node takes for a single request. */
@@ -127,6 +96,17 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.scripts = new LinkScripts(host.sentScripts, greeting.user ?? '', (load) =>
       this.#add(load),
     );
+    this.#reader = new LinkReplies({
+      host,
+      node,
+      observer,
+      requests: this.#requests,
+      scripts: this.scripts,
+      receipts: this.#receipts,
+      onOpened: (bytes, start, end) => this.#opened(bytes, start, end),
+      // The node is about to close the connection.
+      onProtocolError: () => this.#isSide && this.close(),
+    });
     this.#greetingsMissing = greeting.replyCount + (this.#isSide ? 1 : 0);
     this.#connection = host.network.connect(node, this);
     this.#output = new Output(host.turn, BLOCKS, this.#connection);
@@ -218,7 +198,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.#greeting.readsReplicas && !request.isRead && (isScript || request.replyCount > 1);
     if (needsPrimary) this.#add(READWRITE);
     if (request.isAsking) this.#add(ASKING);
-    if (isScript && this.#mayUseMulti && !this.#unqueued?.delete(request)) this.#add(MULTI);
+    if (isScript && this.#reader.wraps(request)) this.#add(MULTI);
     this.#add(request);
     if (needsPrimary) this.#add(READONLY);
   }
@@ -325,7 +305,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     try {
       while (replies.next()) {
         if (replies.parts !== null) {
-          if (this.#readParts(nowMs, replies.parts)) continue;
+          if (this.#reader.readParts(nowMs, replies.parts)) continue;
           replies.join();
         }
         const { bytes, start, end } = replies;
@@ -337,7 +317,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
           this.#fail('sent a reply without a request');
           return;
         } else {
-          this.#read(nowMs, bytes, start, end);
+          this.#reader.read(nowMs, bytes, start, end);
         }
       }
       if (this.#held.length > 0 && this.#mayWrite) this.#release(nowMs, wasOpening);
@@ -349,170 +329,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     }
   }
 
-  /** Passes a long reply on as it is. Returns false if the link has to look at it. */
-  #readParts(nowMs: number, parts: readonly Uint8Array[]): boolean {
-    const type = parts[0][0];
-    if (this.#requests.length === 0 || type === MINUS || type === GREATER) return false;
-    const { first } = this.#requests;
-    if (first instanceof Uint8Array || this.#isInScript || first.replyCount > 1) return false;
-    this.#requests.shift();
-    const size = parts.reduce((sum, { length }) => sum + length, 0);
-    this.scripts.answered(first, parts[0], 0, 1);
-    this.#receipts.answered(first, size);
-    this.#observer?.succeeded(nowMs, first, size);
-    this.#host.router.executedInParts(nowMs, first, parts);
-    return true;
-  }
-
-  /** The next reply to the first entry. */
-  #read(nowMs: number, bytes: Uint8Array, start: number, end: number): void {
-    const { first } = this.#requests;
-    if (first instanceof Uint8Array) {
-      this.#requests.shift();
-      this.#isInScript = first === MULTI;
-      if (this.#isInScript) this.#batch.add(bytes, start, end, 3);
-      else if (first === this.#host.openReceipts) this.#opened(bytes, start, end);
-      else if (bytes[start] === MINUS) this.scripts.doubt();
-    } else if (this.#isInScript) {
-      this.#readScript(nowMs, first, bytes, start, end);
-    } else if (first.replyCount > 1) {
-      this.#readBatch(nowMs, first, bytes, start, end);
-    } else {
-      this.#requests.shift();
-      const isError = bytes[start] === MINUS;
-      // The node is about to close the connection.
-      if (isError && this.#isSide && startsWith(bytes, '-ERR Protocol error', start)) this.close();
-      if (isError && runsScript(first)) this.#ranBare(nowMs, first, bytes.subarray(start, end));
-      else this.#replied(nowMs, first, bytes, start, end);
-    }
-  }
-
   #opened(bytes: Uint8Array, start: number, end: number): void {
     this.#receipts.opened(bytes, start, end);
     this.#host.health.noteDurable(this.node, this.#receipts.isDurable);
     this.#state = 'flowing';
-  }
-
-  /** The first error of a batch counts, or else its last reply. */
-  #readBatch(
-    nowMs: number,
-    request: RoutedRequest,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    if (!this.#batch.add(bytes, start, end, request.replyCount)) return;
-    this.#requests.shift();
-    const { firstError, firstErrorAt } = this.#batch;
-    if (firstError === null) this.#replied(nowMs, request, bytes, start, end);
-    else {
-      const isAborted = isTransaction(request) || startsWith(bytes, '-EXECABORT ', start);
-      const error = batchError(firstError, firstErrorAt, isAborted);
-      this.#replied(nowMs, request, error, 0, error.length);
-    }
-  }
-
-  /** The reply to a script after MULTI, or to its EXEC. */
-  #readScript(
-    nowMs: number,
-    request: RoutedRequest,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    const isLast = this.#batch.add(bytes, start, end, 3);
-    const { firstError, firstErrorAt } = this.#batch;
-    if (!isLast) {
-      this.#bareReply = firstError !== null && firstErrorAt === 0 ? bytes.slice(start, end) : null;
-      return;
-    }
-    this.#isInScript = false;
-    this.#requests.shift();
-    if (firstError === null) {
-      const at = start + ARRAY_OF_ONE_BYTES;
-      const refusal = request.isRead ? refusalInScript(bytes, at) : null;
-      if (refusal === null) this.#executed(nowMs, request, bytes, at, end);
-      else this.#replied(nowMs, request, refusal, 0, refusal.length);
-    } else if (this.#bareReply !== null) {
-      this.#mayUseMulti = false;
-      this.#ranBare(nowMs, request, this.#bareReply);
-    } else if (startsWith(firstError, '-OOM ') && !this.#receipts.isDurable) {
-      // The script may be the one that frees memory.
-      this.#unqueued ??= new WeakSet();
-      this.#unqueued.add(request);
-      this.scripts.answered(request, firstError, 0, firstError.length);
-      this.#host.router.linkRefused(nowMs, request, firstError, 0, firstError.length);
-    } else {
-      const cause = causeOf(firstError);
-      this.#replied(nowMs, request, cause, 0, cause.length);
-    }
-  }
-
-  /** The reply to a script without MULTI. If it looks like a refusal, the script may have run nevertheless. */
-  #ranBare(nowMs: number, request: RoutedRequest, reply: Uint8Array): void {
-    const mayBeRefusal =
-      refusalOf(reply, 0, reply.length) !== null || lacksReplicas(reply, 0, false);
-    if (request.isRead || !mayBeRefusal || lacksReceipts(reply, 0)) {
-      this.#replied(nowMs, request, reply, 0, reply.length);
-      return;
-    }
-    this.#host.refresh();
-    const shown = readRedirection(reply, 0, reply.length) === null ? reply : MAYBE_REDIRECTED;
-    this.#executed(nowMs, request, shown, 0, shown.length);
-  }
-
-  #executed(
-    nowMs: number,
-    request: RoutedRequest,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    this.#observer?.replied(nowMs, request, bytes, start, end);
-    this.scripts.answered(request, bytes, start, end);
-    this.#receipts.answered(request, end - start);
-    this.#host.router.executed(nowMs, request, bytes, start, end);
-  }
-
-  #replied(
-    nowMs: number,
-    request: RoutedRequest,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    this.#observer?.replied(nowMs, request, bytes, start, end);
-    this.scripts.answered(request, bytes, start, end);
-    this.#receipts.answered(request, end - start);
-    if (bytes[start] === MINUS && lacksReceipts(bytes, start)) {
-      this.#receipts.refused();
-      // Only the link's last OPEN is outdated, unless the node has refused that too.
-      if (!this.#receipts.refusesWrites && this.#mayWait(request, bytes, start)) {
-        this.#host.router.linkRefused(nowMs, request, bytes, start, end);
-        return;
-      }
-    }
-    if (bytes[start] === MINUS && this.#mayWait(request, bytes, start)) {
-      this.#host.router.writeRefused(nowMs, request, bytes, start, end);
-      return;
-    }
-    if (bytes[start] === MINUS && startsWith(bytes, '-CLUSTERDOWN Hash slot', start)) {
-      this.#host.slotUnserved(this.node);
-    } else if (bytes[start] === MINUS && startsWith(bytes, '-CROSSSLOT ', start)) {
-      this.#host.slotsCrossed();
-    }
-    this.#host.router.replied(nowMs, request, bytes, start, end);
-  }
-
-  /** A transaction on a link without an observer has watched keys. A refusal ends the watch, so it cannot be sent again. */
-  #mayWait(request: RoutedRequest, error: Uint8Array, start: number): boolean {
-    const isBatch = isTransaction(request);
-    // A durable shard replaces a primary whose disk fails.
-    const isPassing =
-      lacksReplicas(error, start, isBatch) ||
-      lacksReceipts(error, start) ||
-      (this.#receipts.isDurable && lacksDisk(error, start, isBatch));
-    return isPassing && !(isBatch && this.#observer === null);
   }
 
   #greeted(bytes: Uint8Array, start: number, end: number): void {
@@ -609,7 +429,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const requests = this.#requests;
     const unwritten = this.#unwrittenCount;
     const lost: LostRequest[] = [];
-    for (let isWrapped = this.#isInScript; requests.length > 0; ) {
+    for (let isWrapped = this.#reader.isInScript; requests.length > 0; ) {
       const wasSent = requests.length > unwritten;
       const request = requests.shift() as PendingRequest | Uint8Array;
       if (!(request instanceof Uint8Array)) lost.push({ request, wasSent, isWrapped });

@@ -4,13 +4,7 @@
 // connection. If the node refuses one, those behind it wait. Some of them may be in flight, so their replies are awaited
 // first. Usually they were refused too, and all are sent again in their order.
 //
-// A node may also refuse a request and then execute a later one, for example because it has just finished loading. The refused
-// one must not be executed after that, so the client gets an error. The same is true if the later one is a write whose
-// connection broke. There are three exceptions:
-// - Both requests only read.
-// - The later one has had no effect: it only reads, or has found no memory. Its reply is dropped, and both are sent again.
-// - ASK for a command with one key. The node does not have this key, but it has executed the later one, which therefore
-//   concerns other keys.
+// If the node has executed one of those instead, `overtaking.ts` decides.
 //
 // A node closes a connection that exceeds one of its limits, and all requests on it are lost. So a large request, and some that were
 // lost, go alone in their lane. The caller can then give them another connection without changing the order.
@@ -28,7 +22,7 @@ import type { Route } from '../commands/slot-finder.ts';
 import type { SplitCommand } from '../commands/split-command.ts';
 import { RouterError } from '../errors.ts';
 import { hazardOf } from '../redirections/hazard.ts';
-import { beginsWith, type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
+import { type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
 import { type ReadPolicy, readerOf } from '../slots/shard.ts';
@@ -43,6 +37,7 @@ import type {
   RouterOptions,
 } from './contract.ts';
 import { type Lane, NO_LOSSES, PendingRequest, type RoutedClient } from './lane.ts';
+import { hasNotRun, isForOtherKeys, mustPrecede, overtakesAny } from './overtaking.ts';
 import {
   hasClosedFor,
   type Loss,
@@ -535,33 +530,6 @@ function limitError({ slot }: Lane): string {
   return `ERR the node of slot ${slot} closes the connection at this command: check its client-output-buffer-limit, client-query-buffer-limit and maxmemory-clients`;
 }
 
-/** Whether a refused request may not be executed after a later one. */
-function mustPrecede(refused: PendingRequest, later: PendingRequest): boolean {
-  return !isForOtherKeys(refused) && !(refused.isRead && later.isRead);
-}
-
-/** Whether the node has refused a request that must precede this one. */
-function overtakesAny(request: PendingRequest): boolean {
-  const { lane } = request;
-  if (!lane.isOrderAtRisk) return false;
-  for (let one = lane.first; one !== request && one !== null; one = one.nextInLane) {
-    if (mustPrecede(one, request)) return true;
-  }
-  return false;
-}
-
-/** Whether an error that is no refusal shows that the request has had no effect. A script can return any error after it has written. */
-function hasNotRun(
-  { command, replyCount }: PendingRequest,
-  bytes: Uint8Array,
-  start: number,
-  end: number,
-): boolean {
-  if (replyCount > 1) return beginsWith(bytes, start, end, '-EXECABORT ');
-  const isPlain = command !== null && (command.flags & CommandFlag.script) === 0;
-  return isPlain && beginsWith(bytes, start, end, '-OOM ');
-}
-
 /** Gives a blocking request the bytes of its next attempt. Returns false if it cannot be repeated. */
 function prepareBlocking(nowMs: number, request: PendingRequest): boolean {
   const { wait } = request;
@@ -581,11 +549,6 @@ function forgetAttemptsIfBlocked(nowMs: number, request: PendingRequest): void {
   request.losses = NO_LOSSES;
   request.repetition = 'repeat';
   request.lane.stuckSinceMs = null;
-}
-
-/** Whether a refused request concerns other keys than everything that the same node executes now: see the head of this file. */
-function isForOtherKeys({ askNode, hasOneKey }: PendingRequest): boolean {
-  return askNode !== null && hasOneKey;
 }
 
 /** Other commands can be repeated as well, but tell something about the node itself. */
