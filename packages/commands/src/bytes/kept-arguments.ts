@@ -9,6 +9,8 @@ export class KeptArguments implements Arguments {
   readonly buffer: Uint8Array;
   readonly starts: Int32Array;
   readonly ends: Int32Array;
+  /** For an owner that limits the wait. Monotonic. */
+  waitsSinceUs: number | null = null;
 
   constructor(args: Arguments) {
     const { count } = args;

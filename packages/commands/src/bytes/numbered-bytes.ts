@@ -5,6 +5,8 @@ import { writeBytes } from '@slotmesh/arena';
 const FIRST_BYTES = 128;
 /** A larger buffer is given up when most of it is unused. */
 const KEPT_BYTES = 16 * 1024;
+/** A new buffer has room for twice its entries, but not for more than this beyond them. */
+const SPARE_BYTES_MAX = 4 * 1024 * 1024;
 /** What the heap needs for one entry. */
 export const ENTRY_BYTES = 16;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -40,6 +42,17 @@ export class NumberedBytes {
 
   /** -1 if no entry has this number. */
   indexOf(number: number): number {
+    const i = this.#countBelow(number);
+    return i < this.length && this.numberAt(i) === number ? i : -1;
+  }
+
+  /** The part of {@link usedBytes} that entries with a higher number take. */
+  usedBytesAfter(number: number): number {
+    const i = this.#countBelow(number + 1);
+    return this.startAt(this.length) - this.startAt(i) + (this.length - i) * ENTRY_BYTES;
+  }
+
+  #countBelow(number: number): number {
     let low = 0;
     let high = this.length;
     while (low < high) {
@@ -47,7 +60,7 @@ export class NumberedBytes {
       if (this.numberAt(middle) < number) low = middle + 1;
       else high = middle;
     }
-    return low < this.length && this.numberAt(low) === number ? low : -1;
+    return low;
   }
 
   /** Adds a copy of `bytes[start, end)`. */
@@ -79,7 +92,10 @@ export class NumberedBytes {
     const { length } = this;
     const start = this.startAt(0);
     const end = this.startAt(length);
-    const needed = Math.max(FIRST_BYTES, 2 * (end - start) + size);
+    const needed = Math.max(
+      FIRST_BYTES,
+      end - start + size + Math.min(end - start, SPARE_BYTES_MAX),
+    );
     const fits =
       needed <= this.bytes.length && this.bytes.length <= Math.max(KEPT_BYTES, 4 * needed);
     if (fits) this.bytes.copyWithin(0, start, end);

@@ -17,7 +17,7 @@ import {
   type RdbLimits,
   RdbReader,
 } from '@slotmesh/rdb';
-import { latin1, latin1Bytes } from '../bytes/bytes.ts';
+import { latin1 } from '../bytes/bytes.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { IMPORT_RECORD_FIELD } from '../services/import-state.ts';
 import { RECEIPTS_FIELD, splitNotes } from '../services/receipts/notes.ts';
@@ -143,6 +143,7 @@ export class DatasetLoader {
   readonly #slabs: Slabs;
   readonly #code: CodeLoad;
   #codeCount = 0;
+  #receipts: Uint8Array[] = [];
   /** The last slice has ended behind a piece of code. */
   #isBehindCode = false;
   /** The value of a module that is being loaded. The reader waits meanwhile, so its bytes stay valid. */
@@ -261,9 +262,7 @@ export class DatasetLoader {
       const record = this.aux.get(IMPORT_RECORD_FIELD) ?? '';
       if (this.#options.bySlot) this.#options.takeImportRecord?.(record);
       if (this.#options.bySlot) this.#options.takeStreamTime?.(this.aux.get(TIME_NOTE_HEAD) ?? '');
-      const receipts = latin1Bytes(this.aux.get(RECEIPTS_FIELD) ?? '');
-      this.aux.delete(RECEIPTS_FIELD);
-      if (this.#options.bySlot) this.#options.takeReceipts?.(splitNotes(receipts));
+      if (this.#options.bySlot) this.#options.takeReceipts?.(this.#receipts.splice(0));
     });
   }
 
@@ -299,7 +298,9 @@ export class DatasetLoader {
         this.#module = this.#loadModule(event);
         return;
       case 'aux':
-        this.#takeAux(latin1(event.name), latin1(event.value));
+        // Receipts can be too large for a string on a small heap.
+        if (latin1(event.name) === RECEIPTS_FIELD) this.#receipts = splitNotes(event.value.slice());
+        else this.#takeAux(latin1(event.name), latin1(event.value));
         return;
       case 'slotImport':
         this.#imports.push({ name: latin1(event.name), slots: SlotSet.fromRanges(event.ranges) });

@@ -45,7 +45,7 @@ export class KeyWaits implements KeyServer {
     if (filePositions?.holdsReads) filePositions.awaitAll(session);
     const verdict = this.#calls.gate.woken(session, wait, key);
     if (verdict !== null || session.receipts === null) return verdict;
-    return this.#server.receipts.refusal(session, session.receipts, wait.command);
+    return this.#server.receipts.verdictOnWake(session, session.receipts, wait.command);
   }
 
   run(session: Session, { command, args }: WaitForKeys): void {

@@ -174,7 +174,7 @@ export class Processor {
    */
   execute(session: Session, args: Arguments): void {
     // Commands that were kept while the client waited come first.
-    if (session.kept.length > 0) this.#server.waiting.keep(session, args);
+    if (session.kept.length > 0) this.#keep(session, args);
     else this.#execute(session, args, this.#server.table.resolve(args), -1);
     if (this.#server.waiting.unresumed.length > 0) this.#resumeClients();
   }
@@ -199,10 +199,21 @@ export class Processor {
     if (session.isWaiting) return false;
     const { batch } = this;
     session.isUnblocked = false;
-    if (session.kept.length > 0) batch.take(session.kept.shift()!);
+    if (session.kept.length > 0 && this.#mayTakeKept(session)) batch.take(session.kept.shift()!);
     else if (!batch.read(decoder, onlyOne)) return false;
     this.#lookAhead.prepare(session, batch, this.#server.table);
     return true;
+  }
+
+  /** A proxy's link that waits at its bound is still read, because the ACK arrives behind its commands. */
+  #mayTakeKept(session: Session): boolean {
+    const link = session.receipts;
+    return link === null || this.#server.receipts.backpressure.releases(session, link);
+  }
+
+  #keep(session: Session, args: Arguments): void {
+    if (session.receipts === null) this.#server.waiting.keep(session, args);
+    else this.#server.receipts.keep(session, session.receipts, args);
   }
 
   /** As {@link execute}, for a command of the batch. */
@@ -213,7 +224,7 @@ export class Processor {
   /** Keeps the commands of the batch from number `from` on. {@link readBatch} returns them before anything else. */
   keepPending(session: Session, from: number): void {
     const { commands, size } = this.batch;
-    for (let i = from; i < size; i++) this.#server.waiting.keep(session, commands[i]);
+    for (let i = from; i < size; i++) this.#keep(session, commands[i]);
   }
 
   /** `keySlot` is that of all keys of the command, -1 = not known. */
@@ -221,7 +232,15 @@ export class Processor {
     if (session.closed || session.closeAfterReply) return;
     const server = this.#server;
     if (session.isWaiting) {
-      server.waiting.keep(session, args);
+      this.#keep(session, args);
+      return;
+    }
+    const link = session.receipts;
+    const mayWait = link?.share?.isFull && command !== null;
+    if (link?.isWaiting || (mayWait && server.receipts.backpressure.holds(session, link))) {
+      this.#keep(session, args);
+      // An ACK has made room, and blocked clients get it first.
+      if (server.waiting.hasChangedKeys && !this.availability.isBusy) this.#keyWaits.serve();
       return;
     }
     const nowMs = this.#ports.clock.wallMs();
@@ -441,7 +460,8 @@ export class Processor {
 
   /** Whether {@link tick} may have to end a pause or a wait: then it should be called often. */
   get needsTicks(): boolean {
-    const { pause, waiting } = this.#server;
+    const { pause, waiting, receipts } = this.#server;
+    if (receipts.backpressure.needsTicks) return true;
     return pause.mode !== null || waiting.size > 0 || waiting.unresumed.length > 0;
   }
 

@@ -1,6 +1,7 @@
 // What a node keeps for one connection of a proxy that has asked for receipts. services/receipts/receipts.ts changes it.
 
 import { NumberedBytes } from '../bytes/numbered-bytes.ts';
+import type { Session } from './session.ts';
 
 export class ReceiptState {
   /** The link's id, a character per byte. Empty if the link has no receipts. */
@@ -19,7 +20,7 @@ export class ReceiptState {
   number = 0;
   /** The proxy has the replies up to this number. */
   acknowledged = 0;
-  /** The last command that has changed something, and whose reply was too large for a receipt. */
+  /** The last command that has published a message, and whose reply has found no room. */
   lostUpTo = 0;
   /** The unacknowledged replies that have no receipt in the append-only file. */
   readonly replies: NumberedBytes = new NumberedBytes();
@@ -31,10 +32,38 @@ export class ReceiptState {
   abortCause: string | null = null;
   /** What a transaction has answered before its script was paused. Null if that is too much. */
   pausedParts: Uint8Array[] | null = [];
+  /** Null unless the proxy has named itself. services/receipts/backpressure.ts changes this field and the following ones. */
+  share: ProxyShare | null = null;
+  /** Of the link's notes and of {@link replies}; and what that adds to the share. */
+  unacknowledgedBytes = 0;
+  countedBytes = 0;
+  /** The link's commands are kept on its session, until the proxy has acknowledged enough. */
+  isWaiting = false;
+  /** Of the kept commands after the first one. */
+  keptBytes = 0;
 
   constructor(id: string, era: string | null, tenure: object | null) {
     this.id = id;
     this.era = era;
     this.tenure = tenure;
+  }
+}
+
+/** What the links of one proxy have in common. */
+export class ProxyShare {
+  readonly name: string;
+  readonly links: Set<ReceiptState> = new Set();
+  /** The links that wait, in the order of their turns. */
+  readonly queue: Map<ReceiptState, Session> = new Map();
+  /** What the proxy has not acknowledged, and whether that is past the bound. */
+  bytes = 0;
+  isFull = false;
+  /** Monotonic. */
+  fullSinceUs: number | null = null;
+  /** The share has been full for longer than a command may wait. */
+  isStuck = false;
+
+  constructor(name: string) {
+    this.name = name;
   }
 }

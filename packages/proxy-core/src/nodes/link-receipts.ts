@@ -12,9 +12,14 @@ import { startsWith } from '../runtime/bytes.ts';
 import { isTransaction } from './batch-replies.ts';
 
 const PLUS = 0x2b;
-/** A read acknowledges earlier replies only beyond one of these. A write always does, so that its note repeats none of them. */
-const UNACKNOWLEDGED_COUNT_MAX = 64;
+/**
+ * Beyond one of these the link acknowledges at once, because the node's commands may wait for that. Below them only a write does, so
+ * that its note repeats no reply.
+ */
+const UNACKNOWLEDGED_COUNT_MAX = 256;
 const UNACKNOWLEDGED_BYTES_MAX = 16 * 1024;
+/** The name by which the nodes know that links belong to one proxy: its first ticket. */
+const PROXY_NAMES = new WeakMap<object, string>();
 const CLOSED = `-${RECEIPTS_CLOSED}\r\n`;
 
 /** The last command on a link whose receipts nobody will ask for. It has no reply. */
@@ -45,7 +50,17 @@ export class LinkReceipts {
   #sent = 0;
   #answered = 0;
   #acknowledged = 0;
+  /** Since `#urgentUpTo` was set. */
   #receivedBytes = 0;
+  /** The replies up to this number are acknowledged at once. Their notes may have long replies to earlier commands. */
+  #urgentUpTo = 0;
+  #owesName = false;
+  readonly #proxy: object;
+
+  /** All links of one proxy get the same `proxy`. */
+  constructor(proxy: object) {
+    this.#proxy = proxy;
+  }
 
   /** Whether the node has answered OPEN as one with durable writes does. */
   get isDurable(): boolean {
@@ -70,6 +85,10 @@ export class LinkReceipts {
     this.#sent = 0;
     this.#answered = 0;
     this.#acknowledged = 0;
+    this.#urgentUpTo = 0;
+    this.#owesName = this.ticket !== null;
+    if (this.ticket !== null && !PROXY_NAMES.has(this.#proxy))
+      PROXY_NAMES.set(this.#proxy, this.ticket);
   }
 
   /** The node has refused a write for lack of receipts. */
@@ -88,26 +107,41 @@ export class LinkReceipts {
     this.#sent += count;
     pending.linkNumber = this.#sent;
     if (this.ticket === null) return null;
-    const behind = this.#answered - this.#acknowledged;
+    if (this.#owesName) {
+      this.#owesName = false;
+      // Nothing is in flight before the first request, so it wants no receipts. A node of 0.7.0 ignores the last two words.
+      return encodeCommand([RECEIPTS_COMMAND, 'ACK', '0', 'FROM', PROXY_NAMES.get(this.#proxy)!]);
+    }
+    if (pending.isRead) return this.urgentAcknowledgement();
     const earlier = pending.previousInLane;
-    const isDue = pending.isRead
-      ? behind > UNACKNOWLEDGED_COUNT_MAX ||
-        (behind > 0 && this.#receivedBytes > UNACKNOWLEDGED_BYTES_MAX)
-      : behind > 0 || earlier?.isRead;
-    if (!isDue) return null;
-    this.#acknowledged = this.#answered;
-    this.#receivedBytes = 0;
-    const words = [RECEIPTS_COMMAND, 'ACK', String(this.#answered)];
+    if (this.#answered === this.#acknowledged && !earlier?.isRead) return null;
+    const words = this.#acknowledge();
     // The client's reads cannot run again after this write, so they need receipts too.
-    for (let read = pending.isRead ? null : earlier; read?.isRead; read = read.previousInLane) {
+    for (let read = earlier; read?.isRead; read = read.previousInLane) {
       words.push(String(read.linkNumber));
     }
     return encodeCommand(words);
+  }
+
+  /** The ACK that cannot wait for the next write, or null. To be called after the replies that have arrived together. */
+  urgentAcknowledgement(): Uint8Array | null {
+    const behind = this.#answered - this.#acknowledged;
+    if (behind === 0 || this.ticket === null || this.#state === 'opening') return null;
+    const isDue = behind > UNACKNOWLEDGED_COUNT_MAX || this.#acknowledged < this.#urgentUpTo;
+    return isDue ? encodeCommand(this.#acknowledge()) : null;
+  }
+
+  #acknowledge(): string[] {
+    this.#acknowledged = this.#answered;
+    return [RECEIPTS_COMMAND, 'ACK', String(this.#answered)];
   }
 
   /** A request has its whole reply, which has this many bytes. */
   answered(request: RoutedRequest, size: number): void {
     this.#answered = (request as PendingRequest).linkNumber;
     this.#receivedBytes += size;
+    if (this.#receivedBytes <= UNACKNOWLEDGED_BYTES_MAX) return;
+    this.#receivedBytes = 0;
+    this.#urgentUpTo = this.#sent;
   }
 }

@@ -78,7 +78,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #writes = 0;
   /** Requests that wait until the link flows. They follow those of the queue. */
   #held: PendingRequest[] = [];
-  readonly #receipts: LinkReceipts = new LinkReceipts();
+  readonly #receipts: LinkReceipts;
 
   constructor(
     host: LinkHost,
@@ -89,6 +89,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   ) {
     this.#kind = kind;
     this.#host = host;
+    this.#receipts = new LinkReceipts(host);
     this.#observer = observer;
     this.node = node;
     this.activeMs = host.time.monotonicMs();
@@ -320,6 +321,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
           this.#reader.read(nowMs, bytes, start, end);
         }
       }
+      const ack = this.#receipts.urgentAcknowledgement();
+      if (ack !== null && this.isOpen && this.#halfClosed === null)
+        this.#output.append(ack, 0, ack.length);
       if (this.#held.length > 0 && this.#mayWrite) this.#release(nowMs, wasOpening);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;

@@ -219,19 +219,6 @@ describe('receipts are part of the data', () => {
 });
 
 describe('the proxy never guesses', () => {
-  it('about a reply that is too large for a receipt', () => {
-    const scene = durableShard();
-    const [client, other] = [scene.connect(), scene.connect()];
-    client.call('DEL', 'list');
-    client.call('RPUSH', 'list', 'x'.repeat(1_100_000), 'y');
-    FAULTS['the primary crashes before it replies'](scene, () => {
-      sendLines(scene, client, ['LPOP list']);
-      sendLines(scene, other, ['INCR n']);
-    });
-    expect(repliesTo(client, ['LPOP list'])).toEqual([LOST]);
-    expect([other.next(), client.call('LLEN', 'list')]).toEqual([1, 1]);
-  });
-
   it('after an accepted loss', () => {
     const scene = durableShard();
     const { cluster } = scene;

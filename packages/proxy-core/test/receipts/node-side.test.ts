@@ -148,10 +148,10 @@ it('a replica that continues while clients are paused gets the messages at once,
 it('a peer that never acknowledges takes bounded memory, and its oldest writes are in doubt', () => {
   const scene = durableShard({}, { appendonly: 'no' });
   const { link, ticket } = linkTo(scene, 0);
-  const value = 'x'.repeat(500_000);
-  for (let i = 0; i < 12; i++) link.call('SET', 'k', value, 'GET');
+  link.call('SET', 'k', new Uint8Array(3_000_000));
+  for (let i = 0; i < 11; i++) link.call('GETEX', 'k', 'EX', '1000');
   for (let i = 0; i < 12; i++) link.call('GET', 'k');
-  expect(infoNumber(scene, 0, 'receipt_bytes')).toBeLessThan(6 * 1024 * 1024);
+  expect(infoNumber(scene, 0, 'receipt_bytes')).toBeLessThan(25 * 1024 * 1024);
   const [doubtUpTo, ...rest] = close(scene, ticket);
   const numbers = rest.filter((one) => typeof one === 'number');
   expect([doubtUpTo, numbers]).toEqual([4, [5, 6, 7, 8, 9, 10, 11, 12]]);

@@ -451,6 +451,8 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
   }
 
   resume(): void {
+    // A link that has waited for an ACK was read on, so it has kept commands without being behind.
+    this.#isBehind = true;
     this.#owner.addResumed(this.#catchUp);
   }
 

@@ -5,6 +5,7 @@
 //   open            the link's last command so far, and for how many seconds the link outlasts its connection
 //   write, message  the command, how far the acknowledged replies lag behind it, the last command whose reply is lost, and the stream's
 //                   offset before a message; then for each reply: how far its command lags behind, its length, and its bytes
+//   ack             the last command whose reply the proxy has. Release 0.7.0 skips it
 //   end             nothing
 
 import { writeBytes } from '@slotmesh/arena';
@@ -12,7 +13,7 @@ import { RECEIPT_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { type Arguments, writeLatin1 } from '@slotmesh/resp';
 
 /** A `message` note comes with a unit that has only published. Like that unit, it reaches no file. */
-export const NoteKind = { open: 0x6f, write: 0x77, message: 0x6d, end: 0x65 } as const;
+export const NoteKind = { open: 0x6f, write: 0x77, message: 0x6d, ack: 0x61, end: 0x65 } as const;
 
 export const ID_BYTES = 8;
 /** The auxiliary field of an RDB file. It has notes, each after its length. */
@@ -81,7 +82,7 @@ export class NoteWriter implements Arguments {
   #reserve(size: number): void {
     const needed = this.ends[1] + size;
     if (needed <= this.buffer.length) return;
-    const longer = new Uint8Array(2 * needed);
+    const longer = new Uint8Array(Math.max(2 * this.buffer.length, needed));
     longer.set(this.buffer);
     this.buffer = longer;
   }

@@ -5,11 +5,12 @@
 
 import { latin1 } from '@slotmesh/resp';
 import { NumberedBytes } from '../../bytes/numbered-bytes.ts';
+import { PROXY_BYTES_MAX, REPLY_BYTES_MAX } from './limits.ts';
 import { ID_BYTES, NoteKind, NoteReader, NoteWriter } from './notes.ts';
 
-/** Beyond these, the oldest receipts of a link are dropped, and the oldest link. */
-const LINK_BYTES_MAX = 4 * 1024 * 1024;
-const TABLE_BYTES_MAX = 16 * 1024 * 1024;
+/** Beyond this, the oldest receipts of a link are dropped. A link that waits at its proxy's bound stays below it. */
+const LINK_BYTES_MAX = 2 * PROXY_BYTES_MAX + REPLY_BYTES_MAX;
+/** Beyond this, the oldest link is dropped. */
 const LINKS_MAX = 65_536;
 /** For a link whose `open` note this copy has missed. */
 const KEEP_SECONDS_DEFAULT = 120;
@@ -21,6 +22,8 @@ export class LinkReceipts {
   keepSeconds: number = KEEP_SECONDS_DEFAULT;
   /** At a primary: since when the link has had no connection. Monotonic. */
   detachedUs: number | null = null;
+  /** How many notes the table had taken at the link's last receipt. */
+  notedAt = 0;
   /** The messages of its notes, by the number of their last command. */
   readonly notes: NumberedBytes = new NumberedBytes();
 
@@ -36,6 +39,16 @@ export class ReceiptTable {
   readonly #reader = new NoteReader();
   /** Most notes have the id of the one before, which saves making a string. */
   #lastId = '';
+  #noteCount = 0;
+  readonly #bytesMax: () => number;
+
+  constructor(bytesMax: () => number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  get bytesMax(): number {
+    return this.#bytesMax();
+  }
 
   /** Takes the message of a note. */
   apply(bytes: Uint8Array, start: number, end: number): void {
@@ -46,6 +59,7 @@ export class ReceiptTable {
     const number = reader.number();
     if (kind === NoteKind.end) this.#delete(id);
     else if (kind === NoteKind.open) this.#linkOf(id, number).keepSeconds = reader.number();
+    else if (kind === NoteKind.ack) this.#acknowledge(id, number);
     else if (kind === NoteKind.write || kind === NoteKind.message) {
       // A copy that was upgraded or has skipped a part of the stream has missed the link's earlier notes.
       const link = this.#linkOf(id, number - 1);
@@ -58,9 +72,18 @@ export class ReceiptTable {
       if (isRepeated) insert(notes, number, bytes.subarray(start, end));
       else notes.push(number, bytes, start, end);
       this.usedBytes += notes.usedBytes - before;
+      link.notedAt = this.#noteCount++;
       if (notes.usedBytes > LINK_BYTES_MAX) this.#shorten(link, LINK_BYTES_MAX);
-      if (this.usedBytes > TABLE_BYTES_MAX) this.#makeRoom();
+      if (this.usedBytes > LINK_BYTES_MAX && this.usedBytes > this.bytesMax) this.#makeRoom();
     }
+  }
+
+  #acknowledge(id: string, number: number): void {
+    const notes = this.links.get(id)?.notes;
+    if (notes === undefined) return;
+    this.usedBytes -= notes.usedBytes;
+    notes.dropUpTo(number);
+    this.usedBytes += notes.usedBytes;
   }
 
   #idAt(bytes: Uint8Array, at: number): string {
@@ -97,11 +120,12 @@ export class ReceiptTable {
     this.usedBytes += notes.usedBytes - before;
   }
 
-  /** Frees a quarter of the table. The links with the most bytes go first, so that a few large replies do not cost many small ones. */
+  /** Frees a quarter of the table. Large and old receipts go first: those of a dead proxy, and not the many small ones. */
   #makeRoom(): void {
-    const links = [...this.links.values()].sort((a, b) => b.notes.usedBytes - a.notes.usedBytes);
-    for (const link of links) {
-      if (4 * this.usedBytes <= 3 * TABLE_BYTES_MAX) return;
+    const cost = ({ notes, notedAt }: LinkReceipts): number =>
+      notes.usedBytes * (this.#noteCount - 1 - notedAt);
+    for (const link of [...this.links.values()].sort((a, b) => cost(b) - cost(a))) {
+      if (4 * this.usedBytes <= 3 * this.bytesMax) return;
       this.#shorten(link, 0);
     }
   }

@@ -14,7 +14,7 @@ import { isWord } from '@slotmesh/resp/internal';
 import { integerOf, latin1Of } from '../../bytes/bytes.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { ReceiptState } from '../../sessions/receipt-state.ts';
-import type { Session } from '../../sessions/session.ts';
+import type { Session, Wait } from '../../sessions/session.ts';
 import type { Availability } from '../availability.ts';
 import type { Pause } from '../blocking/pause.ts';
 import type { WaitingClients } from '../blocking/waiting-clients.ts';
@@ -22,7 +22,10 @@ import { UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
 import { ANY_DATABASE, type ChangeFeed, Sink } from '../propagation/change-feed.ts';
 import type { DurableReplies } from '../propagation/durable-replies.ts';
 import type { FilePositions } from '../propagation/file-positions.ts';
+import type { Settings } from '../settings.ts';
 import { isUndecided } from '../undecided-node.ts';
+import { Backpressure } from './backpressure.ts';
+import { PROXY_BYTES_MAX, tableBytesMax } from './limits.ts';
 import { ID_BYTES, NoteKind, NoteWriter } from './notes.ts';
 import { type LinkReceipts, ReceiptTable } from './receipt-table.ts';
 import { type RecorderParts, ReplyRecorder } from './reply-recorder.ts';
@@ -30,6 +33,10 @@ import { StallFence } from './stall-fence.ts';
 
 const KEEP_SECONDS_MAX = 24 * 60 * 60;
 const SWEEP_INTERVAL_US = 1_000_000;
+/** Acknowledged receipts leave the table with their link's next note. More than this is worth a note of its own. */
+const ACKNOWLEDGED_BYTES_MAX = 16 * 1024;
+/** What the reply to CLOSE adds to each receipt. */
+const FRAME_BYTES = 24;
 const NOT_SERVING = '';
 /** The proxy sends a command again after these errors. */
 const PASSING = /^(CLUSTERDOWN|LOADING|NOREPLICAS|MISCONF) /;
@@ -40,6 +47,7 @@ const REPEATED = /^(MOVED|ASK|TRYAGAIN|BUSY|MASTERDOWN|READONLY) /;
 interface ReceiptsParts extends RecorderParts {
   readonly ports: Ports;
   readonly nowMs: number;
+  readonly settings: Settings;
   readonly availability: Availability;
   readonly durableReplies: DurableReplies | null;
   readonly filePositions: FilePositions | null;
@@ -51,7 +59,8 @@ interface ReceiptsParts extends RecorderParts {
 }
 
 export class Receipts {
-  readonly table: ReceiptTable = new ReceiptTable();
+  readonly table: ReceiptTable;
+  readonly backpressure: Backpressure;
   readonly recorder: ReplyRecorder;
   readonly #parts: ReceiptsParts;
   readonly #note = new NoteWriter();
@@ -68,7 +77,9 @@ export class Receipts {
 
   constructor(parts: ReceiptsParts) {
     this.#parts = parts;
-    this.recorder = new ReplyRecorder(parts, this.table);
+    this.table = new ReceiptTable(() => tableBytesMax(parts.settings.memory.maxMemoryBytes));
+    this.backpressure = new Backpressure(parts);
+    this.recorder = new ReplyRecorder(parts, this.table, this.backpressure, this.#note);
   }
 
   /** The name of the shard's record. Null without durable writes. */
@@ -99,6 +110,19 @@ export class Receipts {
     if (this.#stalls.fences(state) && isShared) return RECEIPTS_CLOSED;
     state.hasWritten = true;
     return null;
+  }
+
+  /** What stops a blocked command whose key has changed: an error, or a wait. Null if the command may run. */
+  verdictOnWake(session: Session, state: ReceiptState, command: Command): string | Wait | null {
+    const waits = state.share?.isFull === true && mayHaveEffects(command.flags);
+    if (waits && state.share?.isStuck) state.isFenced = true;
+    return this.refusal(session, state, command) ?? (waits ? UNTIL_PAUSE_ENDS : null);
+  }
+
+  /** Keeps a command of a link that cannot run yet. An ACK counts at once, because the commands before it may wait for it. */
+  keep(session: Session, state: ReceiptState, args: Arguments): void {
+    const acknowledged = this.backpressure.keep(session, state, args);
+    if (acknowledged > 0) this.#acknowledgeUpTo(state, acknowledged);
   }
 
   #lookForStall(): void {
@@ -136,8 +160,24 @@ export class Receipts {
   /** ACK has no number and no reply. */
   #acknowledge(state: ReceiptState, args: Arguments): void {
     state.number--;
-    this.recorder.acknowledge(state, countAt(args, 2));
-    for (let i = 3; i < args.count; i++) this.recorder.want(state, countAt(args, i));
+    this.#acknowledgeUpTo(state, countAt(args, 2));
+    if (args.count === 5 && isWord(args, 3, 'FROM')) {
+      if (state.id !== '') this.backpressure.join(state, latin1Of(args, 4));
+    } else for (let i = 3; i < args.count; i++) this.recorder.want(state, countAt(args, i));
+  }
+
+  #acknowledgeUpTo(state: ReceiptState, number: number): void {
+    this.recorder.acknowledge(state, number);
+    // A note may cost an fsync, so a small table waits for the sweep.
+    if (this.table.usedBytes > 2 * PROXY_BYTES_MAX) this.#dropAcknowledged(state);
+  }
+
+  /** Without this, an idle link would keep its last reply on every copy. */
+  #dropAcknowledged({ id, acknowledged }: ReceiptState): void {
+    const notes = this.table.links.get(id)?.notes;
+    const bytes = notes === undefined ? 0 : notes.usedBytes - notes.usedBytesAfter(acknowledged);
+    if (bytes > ACKNOWLEDGED_BYTES_MAX && this.#mayNote)
+      this.#send(this.#note.begin(NoteKind.ack, id).number(acknowledged));
   }
 
   #open(session: Session, args: Arguments): void {
@@ -151,6 +191,7 @@ export class Receipts {
     }
     this.#lookForStall();
     const sparedUntilMs = this.#stalls.sparedUntilMs(session.receipts);
+    if (session.receipts !== null) this.#dropAcknowledged(session.receipts);
     this.forget(session);
     if (!isOpened) {
       const isWithout = era === null && !isUndecided(ports);
@@ -206,8 +247,11 @@ export class Receipts {
     }
     if (former !== undefined) this.#parts.drop(former);
     const replies = this.table.repliesOf(link);
+    // A node closes the connection at a longer reply, and the proxy would learn nothing.
+    const bytesMax = Math.min(reply.lengthMax, this.#parts.settings.clientMemoryMax || Infinity);
+    const doubtUpTo = Math.max(link.doubtUpTo, dropLargest(replies, bytesMax));
     reply.array(1 + 2 * replies.size);
-    reply.integer(link.doubtUpTo);
+    reply.integer(doubtUpTo);
     for (const [number, bytes] of replies) {
       reply.integer(number);
       reply.bulk(bytes, 0, bytes.length);
@@ -261,6 +305,7 @@ export class Receipts {
   forget(session: Session): void {
     const state = session.receipts;
     if (state === null) return;
+    this.backpressure.leave(state);
     this.#sessions.delete(state.id);
     // A script that is paused goes on. Its unit still needs a receipt, and the replies that wait for one.
     if (state.id !== '') this.#parts.availability.whenIdle(() => this.recorder.discard(state));
@@ -270,6 +315,7 @@ export class Receipts {
   /** To be called from a timer. Ends the links that have been without a connection for too long. */
   tick(): void {
     this.#lookForStall();
+    if (this.backpressure.needsTicks) this.backpressure.tick(this.#parts.ports.clock.monotonicUs());
     if (this.table.links.size + this.#released.size === 0) return;
     const { ports, durableReplies, availability, pause } = this.#parts;
     if (this.#owesLinks && pause.mode === null) this.replicaContinued();
@@ -291,6 +337,7 @@ export class Receipts {
       const state = this.#sessions.get(id)?.receipts ?? null;
       link.detachedUs = state !== null ? null : hasServed ? (link.detachedUs ?? nowUs) : nowUs;
       if (isOver(link, nowUs)) this.#send(this.#note.begin(NoteKind.end, id));
+      else if (state !== null) this.#dropAcknowledged(state);
     }
   }
 
@@ -331,6 +378,19 @@ export class Receipts {
       ['receipt_bytes', this.table.usedBytes + this.recorder.usedBytes],
     ];
   }
+}
+
+/** Removes the largest replies until the others take at most three quarters of `bytesMax`. Returns the highest number removed, or 0. */
+function dropLargest(replies: Map<number, Uint8Array>, bytesMax: number): number {
+  let bytes = 0;
+  let highest = 0;
+  for (const [number, { length }] of [...replies].sort((a, b) => a[1].length - b[1].length)) {
+    bytes += length + FRAME_BYTES;
+    if (4 * bytes <= 3 * bytesMax) continue;
+    replies.delete(number);
+    highest = Math.max(highest, number);
+  }
+  return highest;
 }
 
 function isOver({ detachedUs, keepSeconds }: LinkReceipts, nowUs: number): boolean {

@@ -11,16 +11,21 @@ import type { Session } from '../../sessions/session.ts';
 import { EXEC_ABORT } from '../../sessions/transaction.ts';
 import { Sink } from '../propagation/change-feed.ts';
 import type { Propagation } from '../propagation/propagation.ts';
-import { NoteKind, NoteWriter } from './notes.ts';
+import type { Backpressure } from './backpressure.ts';
+import { PROXY_BYTES_MAX, REPLY_BYTES_MAX } from './limits.ts';
+import { NoteKind, type NoteWriter } from './notes.ts';
 import type { ReceiptTable } from './receipt-table.ts';
 
-/** A longer reply gets no receipt. The same limit applies to the replies that wait on one session. */
-const REPLY_BYTES_MAX = 1024 * 1024;
-/** For the replies that wait on all sessions. */
-const WAITING_BYTES_MAX = 16 * 1024 * 1024;
+/** For the replies that wait on a link without backpressure. Those of all links may take as much as the table. */
+const UNBOUNDED_LINK_BYTES_MAX = PROXY_BYTES_MAX / 4;
 /** A short reply may exceed both limits by this factor, so that large reads do not crowd it out. */
 const SHORT_FACTOR = 2;
 const SHORT_BYTES = 1024;
+/** The receipt of a command whose own reply is too long. The proxy has the same error for a command in doubt. */
+const IN_DOUBT = latin1Bytes(
+  '-ERR connection to the node lost, the command may have been executed\r\n',
+);
+const QUEUED = latin1Bytes('+QUEUED\r\n');
 const MAY_WRITE = CommandFlag.write | CommandFlag.mayReplicate | CommandFlag.exec;
 
 export interface RecorderParts {
@@ -33,13 +38,21 @@ export class ReplyRecorder {
   usedBytes = 0;
   readonly #parts: RecorderParts;
   readonly #table: ReceiptTable;
-  readonly #note = new NoteWriter();
+  readonly #backpressure: Backpressure;
+  readonly #note: NoteWriter;
   /** The link whose reply is being read. */
   #state: ReceiptState | null = null;
 
-  constructor(parts: RecorderParts, table: ReceiptTable) {
+  constructor(
+    parts: RecorderParts,
+    table: ReceiptTable,
+    backpressure: Backpressure,
+    note: NoteWriter,
+  ) {
     this.#parts = parts;
     this.#table = table;
+    this.#backpressure = backpressure;
+    this.#note = note;
   }
 
   /**
@@ -67,7 +80,7 @@ export class ReplyRecorder {
       if (isKept && mayWrite) state.wanted.push(state.number);
       else if (sinks !== 0) state.lostUpTo = state.number;
     }
-    if (isWrite) this.#noteWrite(session, state, size);
+    if (isWrite) this.#noteWrite(session, state, flags, size);
     else if (sinks !== 0) this.#noteMessage(state);
     if (state.pausedParts?.length !== 0) state.pausedParts = [];
     return sinks !== 0;
@@ -92,12 +105,14 @@ export class ReplyRecorder {
     else reply.readLast(size, (bytes, start, end) => parts.push(bytes.slice(start, end)));
   }
 
-  #hasRoom({ replies }: ReceiptState, size: number): boolean {
+  #hasRoom({ replies, share, isFenced }: ReceiptState, size: number): boolean {
     const factor = size <= SHORT_BYTES ? SHORT_FACTOR : 1;
     const needed = size + ENTRY_BYTES;
+    const isBounded = share !== null && !isFenced;
     return (
-      replies.usedBytes + needed <= factor * REPLY_BYTES_MAX &&
-      this.usedBytes + needed <= factor * WAITING_BYTES_MAX
+      (isBounded || replies.usedBytes + needed <= factor * UNBOUNDED_LINK_BYTES_MAX) &&
+      (this.usedBytes + needed <= REPLY_BYTES_MAX ||
+        this.usedBytes + needed <= factor * this.#table.bytesMax)
     );
   }
 
@@ -117,18 +132,33 @@ export class ReplyRecorder {
   readonly #keep: TakeBytes = (bytes, start, end) => {
     this.#state?.replies.push(this.#state.number, bytes, start, end);
     this.usedBytes += end - start + ENTRY_BYTES;
+    this.#count(end - start);
   };
+
+  /** The node keeps one more entry for the link. */
+  #count(size: number): void {
+    const state = this.#state!;
+    this.#backpressure.count(state, state.unacknowledgedBytes + size + ENTRY_BYTES);
+  }
 
   readonly #addOwn: TakeBytes = (bytes, start, end) => this.#note.reply(0, bytes, start, end);
 
-  #noteWrite(session: Session, state: ReceiptState, size: number): void {
-    if (!isComplete(session, state, size)) state.lostUpTo = state.number;
+  #noteWrite(session: Session, state: ReceiptState, flags: number, size: number): void {
     // A copy that restarts has lost the notes of messages, so their replies are repeated here.
     this.#beginNote(NoteKind.write, state, 0, 0);
-    this.#readReply(session, state, size, this.#addOwn);
+    if (!this.#readReply(session, state, size, this.#addOwn)) this.#addDoubt(flags);
     if (state.wanted.length > 0) state.wanted = [];
     state.sentCount = 0;
     this.#send(Sink.file | Sink.replicas);
+  }
+
+  /**
+   * Puts the note's own command in doubt, and no other. An error as the receipt of EXEC would say that the transaction was discarded.
+   * The proxy takes a transaction for unknown if only one of its queued commands has a receipt.
+   */
+  #addDoubt(flags: number): void {
+    if ((flags & CommandFlag.exec) !== 0) this.#note.reply(1, QUEUED, 0, QUEUED.length);
+    else this.#note.reply(0, IN_DOUBT, 0, IN_DOUBT.length);
   }
 
   #noteMessage(state: ReceiptState): void {
@@ -157,15 +187,18 @@ export class ReplyRecorder {
     const note = this.#note;
     this.#table.apply(note.buffer, note.starts[1], note.ends[1]);
     this.#parts.propagation.addNote(sinks, note);
+    this.#count(note.ends[1] - note.starts[1]);
   }
 
   /** The proxy has the replies up to this number. */
   acknowledge(state: ReceiptState, number: number): void {
     const { replies, wanted } = state;
-    state.acknowledged = Math.min(number, state.number);
+    state.acknowledged = Math.max(state.acknowledged, Math.min(number, state.number));
     this.usedBytes -= replies.usedBytes;
     replies.dropUpTo(state.acknowledged);
     this.usedBytes += replies.usedBytes;
+    const noted = this.#table.links.get(state.id)?.notes.usedBytesAfter(state.acknowledged) ?? 0;
+    this.#backpressure.count(state, noted + replies.usedBytes);
     if (wanted.length === 0) return;
     const isOpen = (one: number): boolean => one > state.acknowledged;
     state.sentCount = wanted.slice(0, state.sentCount).filter(isOpen).length;
