@@ -93,7 +93,7 @@ const MEDIUM = [
   'packages/server/test/{persistence,replication}/*.test.ts',
   'packages/*/test/{admin,coordinator}/*.test.ts',
   'packages/proxy-core/test/{cross-slot,single-shard}/*.test.ts',
-  'packages/proxy-core/test/{extensions,leaving-clients,output,repeated-commands,repeated-messages,slow-nodes,users,whole-cluster}.test.ts',
+  'packages/proxy-core/test/{abandoned-writes,extensions,leaving-clients,long-outage,output,repeated-commands,repeated-messages,slow-nodes,users,whole-cluster}.test.ts',
   'packages/member/test/simulation/*.test.ts',
   'packages/{observer,playground}/test/{actions,durable,language,recording,slots}.test.ts',
   'packages/simulator/test/{configuration,deprecated,extending,few-seeds}.test.ts',

@@ -250,15 +250,16 @@ describe('a password', () => {
     expect(say(client, 'PING')).toMatch(/^-NOAUTH/);
   });
 
-  it('that was changed disconnects its clients when they need a new connection, and no others', () => {
+  it('that was changed disconnects a client when it needs a new connection, and no others', () => {
     const stage = new Stage();
-    const old = stage.logIn('app');
+    const [old, bystander] = [stage.logIn('app'), stage.logIn('app')];
     say(old, 'GET app:1');
     say(stage.admin, 'ACL SETUSER app resetpass >new');
     const renewed = stage.logIn('app', 'new');
     expect(say(old, 'GET app:1')).toBeNull();
     expect(say(old, 'BLPOP app:1 1')).toMatch(/^-WRONGPASS.*from node/);
     expect(stage.closes(old)).toBe(true);
+    expect(say(bystander, 'GET app:1')).toBeNull();
     expect(say(renewed, 'MGET app:1 app:2')).toEqual([null, null]);
     expect(stage.lines.filter((line) => line.startsWith('Node '))).toEqual([]);
   });

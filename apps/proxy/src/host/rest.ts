@@ -47,7 +47,9 @@ export async function startRest(
       const backend: RestBackend = {
         connect(replies) {
           newcomers.delete(socket);
-          return connectDirectly(socket, replies, (connection) => core.accept(connection, id));
+          return connectDirectly(socket, replies, (connection) =>
+            core.accept(Object.assign(connection, { isHttp: true }), id),
+          );
         },
         login: () => loginOf(settings()),
       };

@@ -73,6 +73,7 @@ export function checkSettings(settings: ProxySettings): void {
 const CHANGEABLE: readonly (keyof ProxySettings)[] = [
   ...(['password', 'splitWrites', 'maxClients', 'slowLogMs', 'slowLogEntries'] as const),
   ...(['nodePassword', 'subscriberBufferMb', 'drainSeconds', 'logLevel'] as const),
+  'disconnectOnOutage',
 ];
 
 /** The present settings with the changes that are possible, and the names of the others that are different. */
@@ -196,6 +197,12 @@ const rows: readonly Row<ProxySettings>[] = [
     value: 'N',
     help: 'how long a command may wait while the cluster recovers (20)',
     read: (text, name) => ({ retrySeconds: numberOf(name, text, 0, 3600) }),
+  },
+  {
+    name: 'disconnect-on-outage',
+    value: 'yes|no',
+    help: 'close the connection of any command that an outage fails, in place of its error (no)',
+    read: (text, name) => ({ disconnectOnOutage: oneOf(name, text, ['yes', 'no']) === 'yes' }),
   },
   {
     name: 'node-timeout-seconds',

@@ -35,6 +35,7 @@ const DEMANDS: ReadonlyMap<string, Demand> = new Map(
     availabilityZone: TEXT,
     splitWrites: SWITCH,
     crossSlot: SWITCH,
+    disconnectOnOutage: SWITCH,
     prefixDatabases: SWITCH,
     keepPrefixes: SWITCH,
     retrySeconds: TIME,

@@ -15,7 +15,6 @@ import {
   type Route,
   refusalOf,
 } from '@slotmesh/router';
-import { LOST } from '@slotmesh/router/internal';
 import { wordsOf } from '../commands/blocking.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
@@ -25,6 +24,7 @@ import { listArguments, textAt } from '../protocol/arguments.ts';
 import { decodeTextReply } from '../protocol/merge-replies.ts';
 import { concatBytes, startsWith } from '../runtime/bytes.ts';
 import { all, type Task } from '../runtime/task.ts';
+import { answerOrLeave, type DisconnectedClient } from './outage-errors.ts';
 import type { SessionHost } from './session-host.ts';
 import { SplitPop } from './split-pop.ts';
 
@@ -32,12 +32,10 @@ import { SplitPop } from './split-pop.ts';
 const STREAM_DELETED = '-UNBLOCKED the stream key no longer exists';
 
 /** The client, as its blocked commands see it. */
-export interface BlockingClient {
+export interface BlockingClient extends DisconnectedClient {
   readonly proxy: SessionHost;
   readonly access: NodeAccess;
   readonly caller: SharedCaller;
-  /** Closes the connection after the replies to all commands so far. */
-  leave(): void;
 }
 
 /** A command that may block. */
@@ -83,7 +81,7 @@ export class BlockedCommands {
     this.#splitPop = this.#mayBlock ? new SplitPop(this.#client, args) : null;
     const reply = this.#splitPop === null ? NO_REPLY : yield* this.#splitPop.run();
     this.#splitPop = null;
-    return this.#answerOrLeave(reply);
+    return answerOrLeave(this.#client, reply);
   }
 
   /** Executes a command on the node of its keys. */
@@ -92,7 +90,7 @@ export class BlockedCommands {
     const startMs = time.monotonicMs();
     const list: CommandArgument[] = listArguments(args);
     const pinned = isWord(args, 0, 'XREAD') ? yield* this.#pinIds(args, slot, list) : list;
-    if (pinned instanceof Uint8Array) return pinned;
+    if (pinned instanceof Uint8Array) return answerOrLeave(this.#client, pinned);
     const blocking = blockingOf({ args, startMs, again: pinned });
     const isRead = command !== null && isRepeatable(command);
     const batch = { slot, bytes: encodeCommand(list), replyCount: 1, isRead, blocking };
@@ -125,14 +123,7 @@ export class BlockedCommands {
       this.#callers.delete(caller);
       caller.release(true);
     }
-    return this.#answerOrLeave(reply);
-  }
-
-  /** A client whose wait was lost is disconnected, as by a server that restarts. Workers recover from that, and exit at an error. */
-  #answerOrLeave(reply: Uint8Array): Uint8Array {
-    if (reply !== NO_REPLY && !startsWith(reply, `-${LOST}`)) return reply;
-    this.#client.leave();
-    return NO_REPLY;
+    return answerOrLeave(client, reply);
   }
 
   /**

@@ -33,6 +33,7 @@ export function callNodes(
     hasAsked = true;
   }
   function* askOne(node: NodeAddress, timeoutMs: number): Task<NodeAnswer> {
+    if (client.caller.isAbandoned) return { node: addressOf(node), problem: 'the client has left' };
     try {
       const greeting = cluster.accesses.plainGreeting(client.identity.login);
       const commands = [listArguments(args)];

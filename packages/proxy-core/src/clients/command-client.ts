@@ -24,6 +24,8 @@ export interface CommandClient extends Client, TransactionClient, Subscriber {
   isBusy: boolean;
   /** Executes a command again, when all earlier ones are answered. */
   hold(args: Arguments): void;
+  /** Closes the connection without the replies that are missing, as a server that goes down. */
+  cutOff(): void;
   /** Goes on at the end of the turn. */
   continueLater(): void;
   /** Answers a command with what is in the writer of the proxy. */

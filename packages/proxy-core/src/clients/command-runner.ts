@@ -18,7 +18,7 @@ import {
   TEXT_BYTES_MAX,
   wordAt,
 } from '../protocol/arguments.ts';
-import { type Replies, takeAll } from '../protocol/merge-replies.ts';
+import { errorReply, type Replies, takeAll } from '../protocol/merge-replies.ts';
 import { problemOfSource } from '../protocol/whole-keyspace.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
@@ -30,6 +30,7 @@ import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
 import { chooseLinks } from './link-choice.ts';
 import { ModeGate } from './mode-gate.ts';
+import { answerOrLeaveAfter, blocks, mayDisconnectFor } from './outage-errors.ts';
 import { GRANTED_REQUESTS } from './request-window.ts';
 import { isListPop } from './split-pop.ts';
 import { channelsUsedBy, SubscriptionCommands } from './subscription-commands.ts';
@@ -242,6 +243,8 @@ export class CommandRunner {
     const waiting = this.#gate.waitOf(args, rule, args === this.#confirmed);
     if (waiting === null || (command === null && isHttp(args))) return false;
     const kept = copyArguments(args);
+    const mayLeave =
+      (blocks(command, args) || command?.fullName === 'select') && !this.#transactions.isOpen;
     client.isBusy = true;
     startTask(client.proxy.turn, waiting, (error) => {
       client.isBusy = false;
@@ -249,7 +252,8 @@ export class CommandRunner {
         this.#unstarted = kept;
         this.#confirmed = kept;
         client.hold(kept);
-      } else client.fail(this.#transactions.refuse(command, error));
+      } else if (mayLeave && mayDisconnectFor(client, errorReply(error))) client.leave();
+      else client.fail(this.#transactions.refuse(command, error));
       client.continueLater();
     });
     return true;
@@ -353,13 +357,11 @@ export class CommandRunner {
     } else if (rule.kind === 'proxy') {
       this.#runForProxy(rule, args);
     } else if (rule.kind === 'nodes') {
-      client.runAlone(args, (kept) =>
-        this.#withArguments(
-          kept,
-          ARGUMENT_BYTES,
-          rule.run(callNodes(client, rule, kept, this.blocked)),
-        ),
-      );
+      client.runAlone(args, (kept) => {
+        const running = rule.run(callNodes(client, rule, kept, this.blocked));
+        const task = blocks(command, kept) ? answerOrLeaveAfter(client, running) : running;
+        return this.#withArguments(kept, ARGUMENT_BYTES, task);
+      });
     } else if (rule.kind === 'transaction') {
       this.#transactions.step(rule.step, args);
     } else if (rule.kind === 'subscription') {
@@ -408,7 +410,8 @@ export class CommandRunner {
     const { writer } = client.proxy;
     writer.protocol = client.protocol;
     const { memory } = client;
-    if (prepared?.error) writer.error(prepared.error);
+    if (prepared?.error && mayDisconnectFor(client, errorReply(prepared.error))) client.leave();
+    else if (prepared?.error) writer.error(prepared.error);
     else if (
       rule.takesBytes ||
       sizeOf(args) < SHORT_COMMAND_BYTES ||

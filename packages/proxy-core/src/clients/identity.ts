@@ -5,19 +5,22 @@ import { type Arguments, latin1 } from '@slotmesh/resp';
 import { lineOf } from '../commands/client.ts';
 import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
-import type { Login } from '../nodes/greeting.ts';
-import { checkLogin } from '../nodes/login-checks.ts';
+import { type Login, refusesLogin } from '../nodes/greeting.ts';
+import { checkDatabase, checkLogin } from '../nodes/login-checks.ts';
 import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
-import { utf8Bytes } from '../runtime/bytes.ts';
-import type { Task } from '../runtime/task.ts';
+import { utf8Bytes, utf8Text } from '../runtime/bytes.ts';
+import { startTask, type Task } from '../runtime/task.ts';
 import { type Account, type AccountClient, NO_ANSWER } from '../users/account.ts';
 import { type Refusal, refusalFor } from '../users/rights.ts';
 
 /** The default of `acllog-max-len`. */
 const DENIALS_MAX = 128;
+/** A node that refuses a password says so at the start of its error, also inside that of a transaction. */
+const REFUSED_PASSWORD = /^-(EXECABORT [^:]*: )?WRONGPASS /;
+const ERROR_START_BYTES = 64;
 
 /** The client, as its identity sees it. */
-export interface IdentityClient extends Client, Omit<AccountClient, 'login'> {
+export interface IdentityClient extends Client, AccountClient {
   readonly proxy: Client['proxy'] & { readonly cluster: Cluster };
   /** The identity has another user. */
   loggedIn(): void;
@@ -32,6 +35,8 @@ export class Identity implements AccountClient {
   database = 0;
   readonly #client: IdentityClient;
   #isClosed = false;
+  /** Whether the nodes are being asked if the login still works. */
+  #isInDoubt = false;
 
   constructor(client: IdentityClient) {
     this.#client = client;
@@ -58,13 +63,41 @@ export class Identity implements AccountClient {
     if (error !== null || this.#isClosed) return error;
     const account = this.#become(login.user, login);
     if (account.user === null) yield* this.refresh();
-    return null;
+    const isUnanswered = account.user === null && account.problem === NO_ANSWER;
+    return isUnanswered ? `CLUSTERDOWN ${NO_ANSWER}` : null;
+  }
+
+  /** Returns the error, or null if the client may select the database. */
+  *tryDatabase(database: number): Task<string | null> {
+    const { login } = this;
+    const { proxy, protocol } = this.#client;
+    const isKnown = proxy.cluster.accesses.has({ protocol, login, database });
+    return isKnown ? null : yield* checkDatabase(proxy.cluster, login, database);
+  }
+
+  /**
+   * The client gets this error. The proxy cannot open a connection with a password that was removed. So a client whose command has
+   * needed one has to connect again, with its new password. Other clients of that password keep the connections that are open.
+   */
+  noteError(error: Uint8Array): void {
+    const { login } = this;
+    if (login === null || this.#isInDoubt) return;
+    if (!REFUSED_PASSWORD.test(utf8Text(error.subarray(0, ERROR_START_BYTES)))) return;
+    const { cluster } = this.#client.proxy;
+    this.#isInDoubt = true;
+    // The router may be answering.
+    cluster.turn.defer(() =>
+      startTask(cluster.turn, checkLogin(cluster, login), (problem) => {
+        this.#isInDoubt = false;
+        if (problem !== null && refusesLogin(problem) && this.login === login) this.dismiss();
+      }),
+    );
   }
 
   /** Takes the first name that is an enabled user. Without one, the client has to log in with a password. */
   *logInByCertificate(names: readonly string[]): Task<void> {
     const { accounts } = this.#client.proxy;
-    const candidate: AccountClient = { login: null, rulesChanged() {}, dismiss() {} };
+    const candidate: AccountClient = { rulesChanged() {}, dismiss() {} };
     for (const name of names) {
       const account = accounts.join(name, candidate);
       yield* accounts.refresh(account);

@@ -1,10 +1,10 @@
 // Hot path: per command. One client: its commands go to the nodes, and the replies come back in order.
 //
 // A command that changes how replies are sent waits until all earlier ones are answered. The commands behind it wait as well. So
-// does the client when it sends faster than the nodes answer, or reads more slowly than they do: nothing more is read from it.
+// does the client when it sends faster than the nodes answer, or reads more slowly than they do (`read-ahead.ts`).
 //
-// But many clients write a whole pipeline before they read a reply, and would wait for ever. So when a client reads nothing, its input
-// is read on into a backlog.
+// A client that has closed its connection looks like one that only reads on. Both count as gone: their commands are executed while the
+// shard serves, and not after they have waited for an outage (`outage-watch.ts`).
 
 import { isUpstashName } from '@slotmesh/command-table/internal';
 import { isOverBudget } from '@slotmesh/machine/internal';
@@ -20,7 +20,6 @@ import type { ReplyMode } from '../commands/rule.ts';
 import { OWN_ACCESS } from '../nodes/accesses.ts';
 import { SharedCaller } from '../nodes/caller.ts';
 import type { Login } from '../nodes/greeting.ts';
-import { checkDatabase } from '../nodes/login-checks.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { copyArguments, sizeOf } from '../protocol/arguments.ts';
 import { errorReply, takeAll } from '../protocol/merge-replies.ts';
@@ -38,14 +37,13 @@ import { Backlog } from './backlog.ts';
 import type { CommandClient } from './command-client.ts';
 import { CommandRunner } from './command-runner.ts';
 import { Identity, type IdentityClient } from './identity.ts';
+import { isOutageError, mayDisconnectFor } from './outage-errors.ts';
+import { OutageWatch } from './outage-watch.ts';
+import { ReadAhead, WAITING_INPUT_BYTES_MAX } from './read-ahead.ts';
 import { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
 import { StallWatch } from './stall-watch.ts';
 
-/** While a command runs for which later ones wait, reading goes on up to this. */
-const WAITING_INPUT_BYTES_MAX = 1024 * 1024;
-/** The same while a command blocks, because only reading shows that the client has left. */
-const BLOCKED_INPUT_BYTES_MAX = 64 * 1024 * 1024;
 /** No more commands are executed while a client leaves more replies unread. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
 /** Replies that were in flight then can add up to this, or to twice the budget. At a further large one the client is disconnected. */
@@ -56,6 +54,7 @@ const STALLED_MS_MAX = 10_000;
 /** Other clients are served after this many blocks of a backlog. */
 const BLOCKS_PER_TURN = 4;
 
+const MINUS = 0x2d;
 const BLOCKS = new BlockPool(16 * 1024);
 const PROXY_ERROR: Uint8Array = utf8Bytes('-ERR internal error of the proxy\r\n');
 
@@ -88,6 +87,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   /** Its bytes follow those that the decoder has. */
   readonly #backlog: Backlog;
   readonly #stall: StallWatch;
+  readonly #outage: OutageWatch;
+  readonly #input: ReadAhead;
   /** The connections to the nodes. */
   access: NodeAccess;
   readonly identity: Identity = new Identity(this);
@@ -100,11 +101,13 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   #isLeaving = false;
   /** Whether the client has sent everything. It may still read. */
   #hasFinished = false;
+  /** Whether it gets no further reply. */
+  #isCutOff = false;
+  /** Whether the connection is closed, and whether the session has ended too. */
+  #isDisconnected = false;
   #isClosed = false;
   /** Whether the proxy is stopping, so that not even a held command may begin. */
   #isShutDown = false;
-  /** Whether nothing is read from the connection. */
-  #isPaused = false;
   /** Whether {@link endTurn} has to be called when all commands are answered. */
   #awaitsReplies = false;
   /** Whether the decoder or the backlog may have commands that wait. */
@@ -129,6 +132,13 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.window = new RequestWindow(proxy.requestMemory);
     this.#backlog = new Backlog(this.memory);
     this.#stall = new StallWatch(proxy.time, () => this.#stalled());
+    this.#outage = new OutageWatch(this, this.#backlog);
+    this.#input = new ReadAhead(connection, {
+      backlog: this.#backlog,
+      stall: this.#stall,
+      outage: this.#outage,
+      commands: this.#commands,
+    });
     this.access = proxy.cluster.accesses.get(OWN_ACCESS);
     this.access.clientCount++;
     // Clients take turns. Their ids do not, because other workers have some of them.
@@ -220,11 +230,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     });
   }
 
-  *tryDatabase(database: number): Task<string | null> {
-    const { cluster } = this.proxy;
-    const { login } = this.identity;
-    const isKnown = cluster.accesses.has({ protocol: this.protocol, login, database });
-    return isKnown ? null : yield* checkDatabase(cluster, login, database);
+  tryDatabase(database: number): Task<string | null> {
+    return this.identity.tryDatabase(database);
   }
 
   /** See {@link IdentityClient}. */
@@ -242,7 +249,19 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   dismiss(): void {
     this.leave();
-    this.onFinished();
+    this.#finish();
+  }
+
+  cutOff(): void {
+    this.#isCutOff = true;
+    this.caller.leave();
+    this.#abandon();
+    this.continueLater();
+  }
+
+  #abandon(): void {
+    this.caller.abandon();
+    this.leave();
   }
 
   /** Begins no further command, and closes the connection after the replies to those that have begun. */
@@ -250,7 +269,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     // An HTTP request has one response for all its commands, and sends nothing behind them.
     this.#isShutDown = !isUpstashName(this.name);
     if (this.#isShutDown) this.leave();
-    this.onFinished();
+    this.#finish();
   }
 
   stopTracking(): void {
@@ -309,7 +328,9 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
         this.continueLater();
         return false;
       }
-      this.#decoder.push(this.#backlog.take());
+      const bytes = this.#backlog.take();
+      this.#outage.took(bytes.length);
+      this.#decoder.push(bytes);
     }
     return true;
   }
@@ -336,21 +357,31 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   /** Decides whether to read on, to wait, or to close the connection. */
   #settle(): void {
+    if (this.#isClosed) return;
     const isWaiting = this.#held !== null || this.isBusy;
+    if (isWaiting || this.#isStopped) this.#outage.start();
+    else this.#outage.reset();
+    if (this.#outage.hasWaited() && this.caller.isGone) this.#abandon();
     if (this.#isLeaving) this.#backlog.clear();
-    if (this.caller.unanswered === 0) {
+    const isAnswered = this.caller.unanswered === 0;
+    if (isAnswered) {
       this.window.reset();
       this.#decoder.shrink();
-      if (!isWaiting && (this.#isLeaving || (this.#hasFinished && !this.#isStopped))) {
-        this.#output.flush();
-        this.connection.end();
-        // The connection discards further input, so a client that is still writing gets to read its replies.
-        this.#setPaused(false);
-        return;
-      }
     }
-    if (this.#output.queuedBytes > UNREAD_BYTES_MAX && !this.#isClosed) this.#stall.start();
-    this.#setPaused(this.#isStopped && !this.#readsAhead(isWaiting));
+    const isDone = this.#isLeaving || (this.#hasFinished && !this.#isStopped && !isWaiting);
+    if (isDone && this.#isDisconnected) {
+      this.#close();
+      return;
+    }
+    if (this.#isCutOff || (isDone && isAnswered && !isWaiting)) {
+      this.#output.flush();
+      this.connection.end();
+      // The connection discards further input, so a client that is still writing gets to read its replies.
+      this.#input.update(false, false);
+      return;
+    }
+    if (this.#output.queuedBytes > UNREAD_BYTES_MAX) this.#stall.start();
+    this.#input.update(this.#isStopped, isWaiting);
     this.#awaitsReplies =
       isWaiting ||
       this.#isStopped ||
@@ -359,20 +390,15 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
       this.window.heldCount > 0;
   }
 
-  /** Whether input is read although it cannot be executed yet. */
-  #readsAhead(isWaiting: boolean): boolean {
-    const { size, isFull } = this.#backlog;
-    if (isFull) return false;
-    if (this.#stall.stalledMs > 0) return true;
-    if (this.#commands.blocked.isBlocked) return size <= BLOCKED_INPUT_BYTES_MAX;
-    return isWaiting && !this.#commands.awaitsSubscribers && size <= WAITING_INPUT_BYTES_MAX;
+  get waitsForNodes(): boolean {
+    const { caller } = this;
+    if (caller.isAbandoned || this.#commands.blocked.isBlocked) return false;
+    return this.isBusy || (this.#isStopped && caller.unanswered > 0);
   }
 
-  #setPaused(isPaused: boolean): void {
-    if (isPaused === this.#isPaused) return;
-    this.#isPaused = isPaused;
-    if (isPaused) this.connection.pause();
-    else this.connection.resume();
+  waited(): void {
+    if (!this.#isClosed) this.#settle();
+    else if (this.#outage.isQuiet) this.#abandon();
   }
 
   /** The client reads none of its replies. */
@@ -390,9 +416,10 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.#isContinuing = false;
     if (this.#isClosed) return;
     this.nowMs = this.proxy.time.monotonicMs();
+    if (this.#outage.hasWaited() && this.caller.isGone) this.#abandon();
     const held = this.#held;
     this.#held = null;
-    if (held !== null && !this.#isShutDown) this.#commands.resume(held);
+    if (held !== null && !this.#isShutDown && !this.caller.isAbandoned) this.#commands.resume(held);
     this.#readCommands();
   }
 
@@ -463,15 +490,23 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   /** Sends a message of a subscription. */
   push(bytes: Uint8Array, start: number, end: number): void {
-    if (this.#isClosed) return;
+    if (this.#isCutOff || this.#isDisconnected) return;
     if (this.unread.admit(end - start)) this.#output.append(bytes, start, end);
     else this.connection.destroy();
   }
 
   readonly #writeReply = (bytes: Uint8Array, start: number, end: number): void => {
+    if (bytes[start] === MINUS) this.#noteError(bytes.subarray(start, end));
     if (this.#admitsReply(end - start)) this.#output.append(bytes, start, end);
     this.tracker?.replied();
   };
+
+  #noteError(error: Uint8Array): void {
+    this.identity.noteError(error);
+    // Later commands of a client that has left must not run without this one.
+    if (this.caller.isGone && isOutageError(error)) this.#abandon();
+    if (this.proxy.settings.disconnectOnOutage && mayDisconnectFor(this, error)) this.cutOff();
+  }
 
   #writeParts(parts: readonly Uint8Array[]): void {
     if (this.#admitsReply(parts.reduce((sum, { length }) => sum + length, 0))) {
@@ -483,8 +518,10 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   /** Notes a reply of this size. Returns whether the client gets it. */
   #admitsReply(bytes: number): boolean {
     if (this.#isClosed) return false;
+    this.#outage.quietChecks = 0;
     this.window.replied(bytes);
     if (this.#awaitsReplies && this.caller.unanswered === 0) this.continueLater();
+    if (this.#isCutOff || this.#isDisconnected) return false;
     if (this.replyMode !== 'on') {
       if (this.replyMode === 'skip') this.replyMode = 'on';
       return false;
@@ -513,14 +550,29 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
    * the client has probably left.
    */
   onFinished(): void {
+    this.caller.finish();
+    this.#finish();
+  }
+
+  #finish(): void {
     this.#hasFinished = true;
     this.#commands.blocked.interrupt();
     this.#settle();
   }
 
-  onClosed(): void {
-    this.#isClosed = true;
+  /** A client that writes and closes at once resets its connection at the first reply. Its other commands are executed nevertheless. */
+  onClosed(reason?: { readonly kind: string }): void {
+    const isBehind =
+      this.#backlog.size > WAITING_INPUT_BYTES_MAX || this.#output.queuedBytes > UNREAD_BYTES_MAX;
+    if (reason?.kind === 'closed' || isBehind || this.#commands.blocked.isBlocked) this.leave();
+    this.#isDisconnected = true;
     this.caller.leave();
+    if (this.#isLeaving) this.#close();
+    else this.#finish();
+  }
+
+  #close(): void {
+    this.#isClosed = true;
     this.access.clientCount--;
     this.identity.close();
     this.stopTracking();

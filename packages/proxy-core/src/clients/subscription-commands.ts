@@ -2,7 +2,7 @@
 //
 // They run one after the other, but the client's input is read on meanwhile. So a SUBSCRIBE is known to be pending as soon as it has
 // arrived (`pending-subscriptions.ts`). Any other command of the client waits for them. In a long pipeline, those that subscribe share a
-// round trip.
+// round trip. If the nodes do not make a change within the time for retries, the client is disconnected.
 
 import type { Arguments } from '@slotmesh/resp';
 import type { ReplyPlace } from '@slotmesh/router';
@@ -20,6 +20,8 @@ import type { CommandClient } from './command-client.ts';
 
 /** Fewer commands are not worth running together. */
 const TOGETHER_MIN = 8;
+/** Many subscriptions take seconds also while the nodes serve, so a shorter `retrySeconds` does not count for them. */
+const PATIENCE_SECONDS_MIN = 5;
 
 /** A command without a reply. */
 interface WaitingChange extends Change {
@@ -113,7 +115,11 @@ export class SubscriptionCommands {
       change.heldBytes = 0;
     }
     const later: Uint8Array[] = [];
+    const { time, settings } = this.#client.proxy;
+    const patienceMs = Math.max(PATIENCE_SECONDS_MIN, settings.retrySeconds) * 1000;
+    const outage = time.after(patienceMs, () => this.#client.cutOff());
     this.#client.answerLater(changes[0].place, this.#run(subscriptions, changes, later), () => {
+      outage.cancel();
       for (const [i, reply] of later.entries()) changes[i + 1].place.answer(reply);
       subscriptions.release();
       for (const { endPending } of this.#changes.splice(0, 1 + later.length)) endPending?.();

@@ -129,7 +129,10 @@ function kill(proxy: ProxyFacts, args: Arguments, reply: ReplyWriter, client: Cl
   }
   const killed = [...proxy.clients].filter(isMeant);
   // The client that asks gets its reply first.
-  for (const one of killed) one === client ? one.leave() : one.connection.destroy();
+  for (const one of killed) {
+    one.leave();
+    if (one !== client) one.connection.destroy();
+  }
   if (!isOldForm) reply.integer(killed.length);
   else if (killed.length > 0) reply.simple('OK');
   else reply.error('ERR No such client');

@@ -24,8 +24,6 @@ export interface AccessKey {
 export const OWN_ACCESS: AccessKey = { protocol: 2, login: null, database: 0 };
 
 export class Accesses {
-  /** A node has refused a client's login, which worked before. */
-  onLoginRefused: (login: Login) => void = () => undefined;
   readonly #host: LinkHost;
   readonly #settings: ProxyCoreSettings;
   #ownLogin: Login;
@@ -100,11 +98,7 @@ export class Accesses {
       key.isUpstash,
     );
     if (isOwn(key)) return greeting;
-    return {
-      ...greeting,
-      isUnobserved: isCheck,
-      onRefused: () => login && this.onLoginRefused(login),
-    };
+    return { ...greeting, isUnobserved: isCheck, isOfClient: true };
   }
 }
 

@@ -6,6 +6,7 @@ import {
   type RoutedRequest,
   type WriteReply,
 } from '@slotmesh/router';
+import type { Task } from '../runtime/task.ts';
 import type { RequestLink } from './request-link.ts';
 import type { SharedLinks } from './shared-links.ts';
 
@@ -22,7 +23,7 @@ export class SharedCaller extends Caller {
   isReading = false;
   readonly #seat: number;
   /** Callers that wait for a reply on behalf of this one. */
-  #delegates: Set<SharedCaller> | null = null;
+  #delegates: Set<Caller> | null = null;
 
   /** Callers with the same `seat` share a connection. */
   constructor(links: SharedLinks, seat: number, write: WriteReply) {
@@ -38,15 +39,37 @@ export class SharedCaller extends Caller {
 
   /** A caller for one command that the proxy sends on behalf of this one. Its reply goes to `write`. */
   delegate(write: WriteReply): SharedCaller {
-    this.#delegates ??= new Set();
-    const delegates = this.#delegates;
     const delegate = new SharedCaller(this.links, this.#seat, (bytes, start, end) => {
-      delegates.delete(delegate);
+      this.#remove(delegate);
       write(bytes, start, end);
     });
-    delegate.hasLeft = this.hasLeft;
-    delegates.add(delegate);
+    this.#add(delegate);
     return delegate;
+  }
+
+  /** Runs a command of a caller with a connection of its own, on behalf of this one. */
+  *through(delegate: Caller, sending: Task<Uint8Array>): Task<Uint8Array> {
+    this.#add(delegate);
+    const reply = yield* sending;
+    this.#remove(delegate);
+    return reply;
+  }
+
+  #add(delegate: Caller): void {
+    this.#delegates ??= new Set();
+    this.#delegates.add(delegate);
+    this.#inform(delegate);
+  }
+
+  #remove(delegate: Caller): void {
+    this.#delegates?.delete(delegate);
+    this.outageMs = Math.max(this.outageMs, delegate.outageMs);
+  }
+
+  #inform(delegate: Caller): void {
+    delegate.hasLeft = this.hasLeft;
+    delegate.hasFinished = this.hasFinished;
+    if (this.isAbandoned) delegate.outageMs = this.outageMs;
   }
 
   /** An owner for {@link delegate}s that outlives the client: their commands are retried also after it has left. */
@@ -54,9 +77,35 @@ export class SharedCaller extends Caller {
     return new SharedCaller(this.links, this.#seat, () => undefined);
   }
 
+  /** Whether its client has disconnected, or may have. */
+  get isGone(): boolean {
+    return this.hasLeft || this.hasFinished;
+  }
+
+  /** Whether the router sends none of its further writes. */
+  get isAbandoned(): boolean {
+    return this.outageMs === Number.POSITIVE_INFINITY;
+  }
+
   /** The client has disconnected: see `RoutedClient.hasLeft`. */
   leave(): void {
     this.hasLeft = true;
-    for (const delegate of this.#delegates ?? []) delegate.leave();
+    this.#informAll();
+  }
+
+  /** The client has closed its side: see `RoutedClient.hasFinished`. */
+  finish(): void {
+    this.hasFinished = true;
+    this.#informAll();
+  }
+
+  /** The client is gone, and all that is still to be sent for it has waited for an outage. */
+  abandon(): void {
+    this.outageMs = Number.POSITIVE_INFINITY;
+    this.#informAll();
+  }
+
+  #informAll(): void {
+    for (const delegate of this.#delegates ?? []) this.#inform(delegate);
   }
 }

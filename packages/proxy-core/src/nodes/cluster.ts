@@ -103,6 +103,8 @@ export class Cluster implements LinkHost {
   readonly #slots: SlotWatch;
   readonly #lostPrimaries: LostPrimaries;
   readonly #retryAlarm: Alarm;
+  /** When the next request is sent again. */
+  #retryMs = Number.NEGATIVE_INFINITY;
   #checks: Timer | undefined;
   #updatedMs = Number.NEGATIVE_INFINITY;
   /** The primaries at the last update of the table. */
@@ -174,7 +176,10 @@ export class Cluster implements LinkHost {
           else (request.client as Caller).linkTo(node, request).send(request, isAsking);
         },
         refresh: (suspect) => this.refresh(suspect),
-        wake: (atMs) => this.#retryAlarm.set(atMs),
+        wake: (atMs) => {
+          this.#retryMs = atMs;
+          this.#retryAlarm.set(atMs);
+        },
         obstacle: (node) => this.obstacleOf(node),
         misconnected: (node) => this.network.disconnect(node, 'another node has answered'),
       },
@@ -318,6 +323,20 @@ export class Cluster implements LinkHost {
     if (node !== null) return this.#problems.obstacleOf([node]);
     const [shard] = this.table.shards;
     return shard === undefined ? this.#problems.obstacleOf(this.#settings.cluster) : null;
+  }
+
+  /** Whether a request waits for another attempt or for a silent node. The first questions of a proxy that starts do not count. */
+  get isInterrupted(): boolean {
+    const nowMs = this.time.monotonicMs();
+    if (this.#owners.size === 0 && this.obstacleOf(null) === null) return false;
+    if (this.#retryMs >= nowMs) return true;
+    return this.accesses.all.some(({ links }) => [...links].some((one) => one.hasStalled(nowMs)));
+  }
+
+  /** Whether only an operator can end the problem with the nodes, such as a wrong password of the proxy. */
+  get isMisconfigured(): boolean {
+    if (this.#isStopped) return false;
+    return [null, ...this.#presentOwners()].some((node) => this.obstacleOf(node)?.isLasting);
   }
 
   /** The error for a client while no node is known. */

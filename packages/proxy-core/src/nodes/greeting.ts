@@ -22,7 +22,7 @@ export interface Greeting {
   /** Whether the requests on the connection stay out of the metrics and the slow log. */
   readonly isUnobserved?: boolean;
   /** Set if a client has chosen the login or the database. A node that refuses them is not at fault then. */
-  readonly onRefused?: () => void;
+  readonly isOfClient?: boolean;
 }
 
 /** Has the greeting for the next connection. */

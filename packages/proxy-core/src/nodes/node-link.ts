@@ -342,14 +342,12 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #greeted(bytes: Uint8Array, start: number, end: number): void {
     const error =
       bytes[start] === MINUS ? decoder.decode(bytes.subarray(start + 1, end - 2)) : null;
-    const { onRefused } = this.#greeting;
     const isToPing = this.#isSide && this.#greetingsMissing === 1;
     if (error === null || needsNoPassword(error) || (isToPing && !error.startsWith('ERR max '))) {
       if (--this.#greetingsMissing === 0) this.#becomeReady();
-    } else if (onRefused !== undefined && refusesLogin(error)) {
+    } else if (this.#greeting.isOfClient && refusesLogin(error)) {
       const { host, port } = this.node;
       this.close(utf8Bytes(`-${error} (from node ${host}:${port}, when the proxy connected)\r\n`));
-      onRefused();
     } else this.#fail(`refuses the login: ${error}`);
   }
 
@@ -367,7 +365,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
    */
   #ended(reason: string): void {
     const wasReady = !this.isConnecting;
-    if (wasReady && (this.#isSide || this.#greeting.onRefused !== undefined)) this.#end(true);
+    if (wasReady && (this.#isSide || this.#greeting.isOfClient)) this.#end(true);
     else this.#fail(reason, wasReady);
   }
 

@@ -47,6 +47,8 @@ export interface Connection {
   readonly localPort: number;
   /** Set if the connection of a client uses TLS. */
   readonly tls?: object | undefined;
+  /** Set if the client is the HTTP gateway. It passes errors on, and could only call a closed connection a doubtful outcome. */
+  readonly isHttp?: boolean;
   /** Bytes written that the kernel has not taken yet. While this is 0, the memory of everything written is free again. */
   readonly unsentBytes: number;
   /** False if the host knows that a write would be dropped. The proxy can then safely send the command elsewhere. */

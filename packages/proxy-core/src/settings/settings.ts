@@ -32,6 +32,8 @@ export interface ProxyCoreSettings {
   readonly keepPrefixes?: boolean;
   /** How long a command may wait while the cluster recovers. */
   readonly retrySeconds: number;
+  /** Whether any command that an outage fails closes its connection in place of the error. Blocking commands and logins always do. */
+  readonly disconnectOnOutage?: boolean;
   /** How long a node may take for a reply. */
   readonly nodeTimeoutSeconds: number;
   readonly maxClients: number;
@@ -62,6 +64,7 @@ export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
   prefixDatabases: true,
   keepPrefixes: false,
   retrySeconds: 20,
+  disconnectOnOutage: false,
   nodeTimeoutSeconds: 15,
   maxClients: 10_000,
   subscriberBufferMb: SUBSCRIBER_BUFFER_MB,

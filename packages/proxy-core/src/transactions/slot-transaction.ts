@@ -86,7 +86,7 @@ export class SlotTransaction {
    * The client then starts again, as after a changed key.
    */
   *#runWatched({ caller }: Sender, watch: Watch, batch: RequestBatch): Task<Uint8Array> {
-    const reply = yield* watch.exec(batch);
+    const reply = yield* watch.exec(batch, caller);
     if (!lacksReplicas(reply, 0, true) && !lacksDisk(reply, 0, true)) return reply;
     const bytes = concatBytes([batch.bytes.subarray(0, -EXEC.length), DISCARD]);
     const last = yield* callBatch(this.#cluster, { ...batch, bytes }, caller);

@@ -4,6 +4,7 @@
 
 import { latin1 } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
+import type { SharedCaller } from '../nodes/caller.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { PinnedCaller } from '../nodes/pinned-caller.ts';
@@ -94,13 +95,14 @@ export class Watch {
     return null;
   }
 
-  /** Sends a transaction, which ends the watch. */
-  *exec(batch: RequestBatch): Task<Uint8Array> {
+  /** Sends a transaction on behalf of `owner`, which ends the watch. */
+  *exec(batch: RequestBatch, owner: SharedCaller): Task<Uint8Array> {
     this.#caller.lostReply = this.#changed;
     // Also an attempt that is refused ends the watch.
     this.#caller.attemptsLeft = 1;
-    const reply = yield* this.#send(batch);
-    this.#end(true);
+    const reply = yield* owner.through(this.#caller, this.#send(batch));
+    // The transaction of a client that has left may not have been written, so the node may still watch.
+    this.#end(!owner.isGone);
     return reply;
   }
 

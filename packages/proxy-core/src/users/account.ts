@@ -1,14 +1,11 @@
 // A user of the nodes, as the proxy knows it: a copy of its rules, and the clients that are logged in as it.
 
 import type { User } from '@slotmesh/acl';
-import type { Login } from '../nodes/greeting.ts';
 
 export const NO_ANSWER = 'no node has answered';
 
 /** A client, as its account sees it. */
 export interface AccountClient {
-  /** Null if a certificate has logged it in. */
-  readonly login: Login | null;
   /** The account has other rules. */
   rulesChanged(): void;
   /** Executes no more commands, and closes the connection after the replies so far. */

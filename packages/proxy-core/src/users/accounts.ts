@@ -6,8 +6,6 @@ import { AclError, AclLog, type User } from '@slotmesh/acl';
 import { encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
-import { type Login, refusesLogin } from '../nodes/greeting.ts';
-import { checkLogin } from '../nodes/login-checks.ts';
 import { decodeReply } from '../protocol/merge-replies.ts';
 import { repeat } from '../runtime/alarm.ts';
 import type { Log, Timer } from '../runtime/host.ts';
@@ -27,16 +25,11 @@ export class Accounts {
   readonly #byName: Map<string, Account> = new Map();
   /** Runs only while there is an account. */
   #refreshes: Timer | undefined;
-  /** Logins that are being tried again. */
-  readonly #retried: Set<Login> = new Set();
   #lastWarning = '';
 
   constructor(cluster: Cluster, log: Log) {
     this.#cluster = cluster;
     this.#log = log;
-    cluster.accesses.onLoginRefused = (login) => {
-      if (!this.#retried.has(login)) startTask(cluster.turn, this.#retry(login));
-    };
   }
 
   /** Makes a client one of a user. Its rules are known after {@link refresh}. */
@@ -98,16 +91,5 @@ export class Accounts {
     if (warning !== this.#lastWarning) this.#log.warning(warning);
     this.#lastWarning = warning;
     return null;
-  }
-
-  /** The proxy can open no more connections with a password that was removed. So its clients have to connect again, with their new one. */
-  *#retry(login: Login): Task<void> {
-    this.#retried.add(login);
-    const error = yield* checkLogin(this.#cluster, login);
-    this.#retried.delete(login);
-    if (error === null || !refusesLogin(error)) return;
-    for (const client of [...(this.#byName.get(login.user)?.clients ?? [])]) {
-      if (client.login?.password === login.password) client.dismiss();
-    }
   }
 }
