@@ -75,7 +75,7 @@ const LONG = [
   'apps/slotmesh/test/presets/settings.test.ts',
   'scripts/test/one-file.test.ts',
   'apps/slotmesh/test/deploy/{alerts,chart,systemd}.test.ts',
-  'apps/proxy/test/{all-nodes,program,real-nodes,workers}.test.ts',
+  'apps/proxy/test/{added-commands,all-nodes,program,real-nodes,workers}.test.ts',
   'apps/proxy/test/applications/*.test.ts',
   'apps/proxy/test/sentinel/replies.test.ts',
   'apps/node/test/host/{descriptors,io-threads}.test.ts',

@@ -1,5 +1,6 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { ALL_WRITES_OPTION } from '../all-writes-option.ts';
 export {
   BLOCKING_NAMES,
   type CommandWords,

@@ -64,7 +64,8 @@ export function callNodes(
         : cluster.ownCallerIn(client.identity.database);
       return callSlot(cluster, slot, encodeCommand(question), owner);
     },
-    sendBlocking: (slot, first) => blocked.runAfter(first, args, slot),
+    sendBlocking: (slot, first, words) =>
+      blocked.runAfter(first, words ? argumentsOf(words.map(utf8Bytes)) : args, slot),
     *sendToAll(command = encodeArguments(args)) {
       if (!hasAsked) yield* findPrimaries();
       return yield* all(cluster.lowestSlots().map((slot) => send(slot, command)));

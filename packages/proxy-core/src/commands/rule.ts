@@ -153,8 +153,8 @@ export interface NodesCall {
   ask(slot: number, question: readonly string[]): Task<Uint8Array>;
   /** Whether the client's user may run a command, as far as the proxy knows. */
   mayRun(command: readonly string[]): boolean;
-  /** Sends `first` and then the client's command, which may block, on a connection of their own. Returns the first error or the last reply. */
-  sendBlocking(slot: number, first: Uint8Array): Task<Uint8Array>;
+  /** Sends `first` and then the client's command or `words`, which may block, on a connection of their own. Returns the first error or the last reply. */
+  sendBlocking(slot: number, first: Uint8Array, words?: readonly string[]): Task<Uint8Array>;
   /** Sends it to all primaries. Without an argument: the command of the client. */
   sendToAll(command?: Uint8Array): Task<readonly Uint8Array[]>;
   /** Sends the client's command to the nodes without slots. Their failures are ignored. */

@@ -17,6 +17,7 @@ export const LOCK_PREFIX = '__lock__:';
 /** The keys expire after this time, in case their proxy has crashed. */
 export const LEASE_MS = 5_000;
 const BACKOFF_MS_MAX = 16;
+const POLL_MS = 2;
 
 export class ClusterLock {
   readonly #cluster: Routing;
@@ -42,6 +43,21 @@ export class ClusterLock {
       if (!replies.some(isWorthRetrying)) return true;
       yield* this.release();
       yield* delay(1 + this.#random.below(Math.min(2 * attempt, BACKOFF_MS_MAX)));
+    }
+    return false;
+  }
+
+  /**
+   * For a transaction that only reads, and so must work while nodes refuse writes. It takes no key, and waits until each was free once.
+   * A transaction of which the client has read a part has finished by then, so the check of the watched keys notices the rest.
+   */
+  *untilFree(): Task<boolean> {
+    const { time } = this.#cluster;
+    const giveUpAtMs = time.monotonicMs() + 2 * LEASE_MS;
+    for (let slots = this.#slots; time.monotonicMs() < giveUpAtMs; yield* delay(POLL_MS)) {
+      const replies = yield* this.#send(slots, 'EXISTS');
+      slots = slots.filter((_, i) => startsWith(replies[i], ':1') || isWorthRetrying(replies[i]));
+      if (slots.length === 0) return true;
     }
     return false;
   }

@@ -15,7 +15,7 @@ import { concatBytes, latin1Bytes } from '../runtime/bytes.ts';
 import { all, type Task } from '../runtime/task.ts';
 import type { Mode } from '../single-shard/mode.ts';
 import { StepFlag, type Steps } from './steps.ts';
-import type { Watch } from './watch.ts';
+import { noteDeniedExists, type Watch } from './watch.ts';
 
 export const MULTI: Uint8Array = encodeCommand(['MULTI']);
 export const EXEC: Uint8Array = encodeCommand(['EXEC']);
@@ -42,7 +42,7 @@ export class SlotTransaction {
   readonly #cluster: Cluster;
   readonly #slot: number;
   readonly #steps: Steps;
-  readonly #unnamedKeys: readonly string[];
+  #unnamedKeys: readonly string[];
   readonly #hasKeylessScript: boolean;
   readonly #publishes: boolean;
   /** Whether scripts without keys are checked: see `whole-keyspace.ts`. */
@@ -73,6 +73,19 @@ export class SlotTransaction {
   /** Executes it, under the watch if there is one. Returns the client's reply to EXEC. */
   *run(sender: Sender, watch: Watch | null): Task<Uint8Array> {
     yield* this.prepare(sender);
+    if (
+      watch !== null &&
+      this.#unnamedKeys.length > 0 &&
+      !(yield* watch.mayRunExists(sender.access))
+    ) {
+      // A second WATCH also shows whether the keys are still on the node, although a moment before EXEC.
+      const error = yield* watch.add(this.#unnamedKeys);
+      this.#unnamedKeys = [];
+      if (error !== null) {
+        watch.release();
+        return watch.changedReply;
+      }
+    }
     const batch = { ...this.toBatch(sender), needsPrimary: true };
     return yield* this.review(
       watch === null
@@ -85,8 +98,10 @@ export class SlotTransaction {
    * A refusal ends the watch, so the transaction cannot wait for writes to resume. A copy that ends with DISCARD waits in its place.
    * The client then starts again, as after a changed key.
    */
-  *#runWatched({ caller }: Sender, watch: Watch, batch: RequestBatch): Task<Uint8Array> {
+  *#runWatched({ access, caller }: Sender, watch: Watch, batch: RequestBatch): Task<Uint8Array> {
     const reply = yield* watch.exec(batch, caller);
+    // The user has just lost the right. The client starts again, and its next transaction does without EXISTS.
+    if (this.#unnamedKeys.length > 0 && noteDeniedExists(access, reply)) return watch.changedReply;
     if (!lacksReplicas(reply, 0, true) && !lacksDisk(reply, 0, true)) return reply;
     const bytes = concatBytes([batch.bytes.subarray(0, -EXEC.length), DISCARD]);
     const last = yield* callBatch(this.#cluster, { ...batch, bytes }, caller);

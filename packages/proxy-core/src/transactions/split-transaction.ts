@@ -9,7 +9,8 @@
 // 4. The other commands run in their order, each part after the reply to the one before. Job queues depend on that: they write a job,
 //    and then push its id. Neighbours in one slot form one part.
 //
-// A part that fails stops the sequence. Nothing is undone, and the reply says for each command what has become of it.
+// A part that fails stops the sequence. Nothing is undone, and the reply says for each command what has become of it. If a node
+// refuses a command for its slot, the reply is one error (`slot-refusal.ts`).
 
 import type { Random } from '@slotmesh/machine';
 import { encodeCommand } from '@slotmesh/resp';
@@ -23,6 +24,7 @@ import { ByteBuffer } from '../runtime/byte-buffer.ts';
 import { concatBytes, startsWith, utf8Text } from '../runtime/bytes.ts';
 import { all, startTask, type Task } from '../runtime/task.ts';
 import type { Turn } from '../runtime/turn.ts';
+import { SlotRefusal } from './slot-refusal.ts';
 import { EXEC, hasRun, MULTI, type Sender, SlotTransaction } from './slot-transaction.ts';
 import { StepFlag, Steps } from './steps.ts';
 import type { Transaction } from './transaction.ts';
@@ -33,6 +35,7 @@ const LF = 0x0a;
 const ABORTED = 'EXECABORT Transaction discarded because of: ';
 /** The empty transaction ends the first one if the node refuses DISCARD. Other clients share the connection. */
 const END_OF_REHEARSAL: readonly Uint8Array[] = [encodeCommand(['DISCARD']), MULTI, EXEC];
+const DISCARD_DENIED = /NOPERM .*'discard'/;
 const SKIPPED: Uint8Array = errorReply(
   'ERR not executed: the transaction was split by slot, and an earlier part has failed',
 );
@@ -88,7 +91,8 @@ export class SplitTransaction {
     // A holder of the cluster's lock must not wait in this process, or two processes could wait for each other.
     yield* ticket.untilFirst(slots);
     const lock = new ClusterLock(proxy.cluster, proxy.random, slots);
-    const reply = (yield* lock.acquire())
+    const onlyReads = this.#transaction.steps.allHave(StepFlag.read);
+    const reply = (yield* onlyReads ? lock.untilFree() : lock.acquire())
       ? ((yield* this.#checkWatches()) ?? (yield* this.#runParts(null)))
       : nullArray(this.#sender.access.protocol);
     startTask(proxy.turn, lock.release(), () => ticket.releaseAll());
@@ -120,11 +124,13 @@ export class SplitTransaction {
     return tasks.length === 0 ? null : errorOf(yield* all(tasks));
   }
 
-  #queue(slot: number, steps: Steps): Task<Uint8Array> {
+  *#queue(slot: number, steps: Steps): Task<Uint8Array> {
     const bytes = concatBytes([MULTI, steps.bytes, ...END_OF_REHEARSAL]);
     const replyCount = 1 + steps.count + END_OF_REHEARSAL.length;
     const batch = { slot, bytes, replyCount, isRead: true, needsPrimary: true };
-    return callBatch(this.#proxy.cluster, batch, this.#sender.caller);
+    const reply = yield* callBatch(this.#proxy.cluster, batch, this.#sender.caller);
+    // The reply is the first error, so the client's own commands were accepted.
+    return DISCARD_DENIED.test(textOf(reply)) ? arrayOf([]) : reply;
   }
 
   /** Returns the reply to EXEC if a key has changed or the check has failed, or null. */
@@ -146,7 +152,9 @@ export class SplitTransaction {
     const { access, caller, homeSlot, mode } = this.#sender;
     const lasting = { access, caller: caller.detached(), homeSlot, mode };
     let isFirst = true;
-    for (const { slot, steps, isLastOfSlot } of this.#parts) {
+    const refusal = this.#parts.isSingle ? null : new SlotRefusal(this.#transaction);
+    for (const part of this.#parts) {
+      const { slot, steps, isLastOfSlot } = part;
       const watch = isFirst ? this.#lead : null;
       if (ticket !== null) yield* ticket.untilFirst([slot]);
       const running = new SlotTransaction(this.#proxy.cluster, slot, steps, watch?.unnamedKeys);
@@ -160,6 +168,8 @@ export class SplitTransaction {
         for (let i = 0; i < steps.count; i++) replies.add(failure);
         break;
       }
+      const error = refusal?.check(part, reply) ?? null;
+      if (error !== null) return error;
       replies.add(reply, reply.indexOf(LF) + 1);
       isFirst = false;
     }

@@ -10,6 +10,8 @@ export interface Part {
   /** -1 if no step has a key. */
   readonly slot: number;
   readonly steps: Steps;
+  /** Where its steps are in the transaction: the indexes of the first and the last of each run of neighbours. */
+  readonly ranges: readonly (readonly [number, number])[];
   /** Whether no later part has its slot. */
   readonly isLastOfSlot: boolean;
 }
@@ -58,16 +60,24 @@ export class TransactionParts {
     const all = this.#steps;
     let slot = this.#firstSlot;
     let steps = new Steps();
-    for (let at = 0; at < all.count; at++) if (this.isInFirst(at)) steps.addFrom(all, at);
+    let ranges: [number, number][] = [];
+    const add = (at: number): void => {
+      steps.addFrom(all, at);
+      const range = ranges.at(-1);
+      if (range?.[1] === at - 1) range[1] = at;
+      else ranges.push([at, at]);
+    };
+    for (let at = 0; at < all.count; at++) if (this.isInFirst(at)) add(at);
     for (let at = this.#secondAt; at < all.count; at++) {
       if (this.isInFirst(at)) continue;
       if (all.slotOf(at) >= 0 && all.slotOf(at) !== slot) {
-        yield { slot, steps, isLastOfSlot: (this.#lastSteps.get(slot) ?? -1) < at };
+        yield { slot, steps, ranges, isLastOfSlot: (this.#lastSteps.get(slot) ?? -1) < at };
         slot = all.slotOf(at);
         steps = new Steps();
+        ranges = [];
       }
-      steps.addFrom(all, at);
+      add(at);
     }
-    yield { slot, steps, isLastOfSlot: true };
+    yield { slot, steps, ranges, isLastOfSlot: true };
   }
 }

@@ -190,6 +190,15 @@ export class Transaction {
     return withOptionHint(crossSlotError(args, keys, this.#key));
   }
 
+  /** The number of the client's command to which the step with this index belongs. The first has 1. */
+  commandNumberOf(step: number): number {
+    let number = step + 1;
+    for (const [first, { parts }] of this.#splitCommands ?? []) {
+      if (first < step) number -= Math.min(parts.length - 1, step - first);
+    }
+    return number;
+  }
+
   /** The replies to the client's commands, from those to the steps. */
   *merge(stepReplies: Iterator<Uint8Array>): Generator<Uint8Array> {
     for (let at = 0; at < this.steps.count; ) {

@@ -16,9 +16,14 @@ import type { Task } from '../runtime/task.ts';
 
 const MINUS = 0x2d;
 const PLUS = 0x2b;
+const COLON = 0x3a;
+const EXISTS_DENIED = /^-.*(NOPERM|unknown command) .*'exists'/i;
 /** The heap for a watched key without its characters, and for a watch with its connection. */
 export const WATCHED_KEY_BYTES = 72;
 export const WATCH_BYTES: number = 6 * 1024;
+
+/** Whether the user of these connections may run EXISTS. */
+const allowsExists = new WeakMap<NodeAccess, boolean>();
 
 export class Watch {
   readonly slot: number;
@@ -95,6 +100,18 @@ export class Watch {
     return null;
   }
 
+  /** Whether the user may run EXISTS. The node is asked once for all clients of that user. */
+  *mayRunExists(access: NodeAccess): Task<boolean> {
+    if (!allowsExists.has(access)) {
+      const bytes = encodeTexts('EXISTS', this.keys.slice(0, 1));
+      const batch = { slot: this.slot, bytes, replyCount: 1, isRead: true, needsPrimary: true };
+      const reply = yield* this.#send(batch);
+      if (reply[0] === COLON) allowsExists.set(access, true);
+      else if (!noteDeniedExists(access, reply) && reply[0] !== MINUS) this.#caller.disconnect();
+    }
+    return allowsExists.get(access) ?? true;
+  }
+
   /** Sends a transaction on behalf of `owner`, which ends the watch. */
   *exec(batch: RequestBatch, owner: SharedCaller): Task<Uint8Array> {
     this.#caller.lostReply = this.#changed;
@@ -135,4 +152,11 @@ export class Watch {
     const isOwner = node === null || node === owner;
     return this.#caller.sendBatch(isOwner ? batch : { ...batch, askNode: node });
   }
+}
+
+/** Returns whether the reply says that the user may not run EXISTS. */
+export function noteDeniedExists(access: NodeAccess, reply: Uint8Array): boolean {
+  if (reply[0] !== MINUS || !EXISTS_DENIED.test(latin1(reply))) return false;
+  allowsExists.set(access, false);
+  return true;
 }

@@ -3,7 +3,7 @@
 import type { Reply } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
 import { transaction } from '../support/actors.ts';
-import { moveSlotOf, shown } from '../support/operator.ts';
+import { moveSlotOf, SlotMove, shown } from '../support/operator.ts';
 import { type VirtualClient, VirtualProxy } from '../support/virtual-proxy.ts';
 
 const split = (replicas = 0, retrySeconds = 20) =>
@@ -111,6 +111,97 @@ describe('after its first part', () => {
     ]);
     expect([0, 1].map((node) => scene.cluster.call(node, 'DBSIZE'))).toEqual([1, 1]);
   });
+});
+
+describe('a script that uses a key of another node', () => {
+  const REACH = "EVAL return(redis.call('INCR',ARGV[1])) 1";
+  const sizes = ({ cluster }: VirtualProxy) => [0, 1, 2].map((i) => cluster.call(i, 'DBSIZE'));
+
+  it('fails EXEC with one error that names the executed parts, and stops the rest', () => {
+    const scene = split();
+    const reply = exec(scene.connect(), 'MSET b 1 c 1', 'INCR c', `${REACH} b a`, 'SET a 1');
+    expect(reply).toMatch(/^-ERR .* command 3 was refused for its slot\./);
+    expect(reply).toContain('not undone: command 1 in slot 3300; commands 1-2 in slot 7365.');
+    expect(reply).toContain('Partly executed: command 3 in slot 3300.');
+    expect(reply).toContain('non local key');
+    expect(sizes(scene)).toEqual([1, 1, 0]);
+  });
+
+  it('in the first part leaves the other parts unsent', () => {
+    const scene = split();
+    expect(exec(scene.connect(), `${REACH} b a`, 'SET c 1')).toMatch(/^-ERR .*No other part was/);
+    expect(sizes(scene)).toEqual([0, 0, 0]);
+  });
+
+  it('after the watched slot names the commands that ran out of their order, and frees the locks', () => {
+    const scene = split();
+    const client = scene.connect();
+    client.call('WATCH', 'a');
+    const reply = exec(client, 'INCR a', `${REACH} b c`, 'INCR a');
+    expect(reply).toMatch(/command 2 was refused.*: commands 1, 3 in slot 15495\./);
+    expect(client.call('MGET', 'a', 'b')).toEqual(['2', null]);
+    expect(sizes(scene)).toEqual([0, 0, 1]);
+  });
+
+  it('after many parts gets an error of bounded length', () => {
+    const writes = Array.from({ length: 100 }, (_, i) => `INCR ${'bc'[i % 2]}`);
+    const reply = exec(split().connect(), ...writes, `${REACH} a b`);
+    expect(reply).toContain('command 8 in slot 7365; 92 more, up to command 100 in slot 7365.');
+  });
+
+  it('keeps the array in a transaction that is not split, as other errors do', () => {
+    const client = split().connect();
+    const error = (code: string) => expect.stringMatching(new RegExp(`^-${code} `));
+    expect(exec(client, 'SET b 1', `${REACH} b a`)).toEqual(['OK', error('ERR')]);
+    expect(exec(client, 'SET c 1', 'LPOP b', 'SET a 1')).toEqual(['OK', error('WRONGTYPE'), 'OK']);
+  });
+});
+
+it('a user without EXISTS notices a watched key that was created at the target of a migration', () => {
+  const scene = new VirtualProxy({ passLogin: true }, { replicas: 0 });
+  const [client, other] = [scene.connect(), scene.connect()];
+  other.call('AUTH', 'default', 'any');
+  other.call('ACL', 'SETUSER', 'app', 'on', '>word', '~*', '+@all');
+  client.call('AUTH', 'app', 'word');
+  const increment = (meanwhile?: () => void) => {
+    client.call('WATCH', '{a}watched');
+    meanwhile?.();
+    return exec(client, 'INCR a');
+  };
+  expect(increment()).toEqual([1]);
+  for (const node of [0, 1, 2]) scene.cluster.call(node, 'ACL', 'SETUSER', 'app', '-exists');
+  expect([increment(), increment()]).toEqual([null, [2]]);
+  const create = () => {
+    new SlotMove(scene, 'a');
+    other.call('SET', '{a}watched', '1');
+  };
+  expect(increment(create)).toBeNull();
+});
+
+it('a transaction that only reads waits for the lock of another proxy, and sees its last part', () => {
+  const scene = split();
+  const writer = scene.connect(scene.cluster.startProxy({ settings: { crossSlot: true } }));
+  const reader = scene.connect();
+  reader.call('GET', 'a');
+  writer.call('WATCH', 'b');
+  send(
+    writer,
+    'SET b 1',
+    ...Array.from({ length: 40 }, (_, i) => `INCR ${'cd'[i % 2]}`),
+    'SET a 1',
+  );
+  scene.cluster.time.advanceUntil(() => scene.cluster.call(0, 'EXISTS', 'b') === 1, 1000);
+  reader.call('WATCH', 'a', 'b');
+  expect(reader.call('MGET', 'a', 'b')).toEqual([null, '1']);
+  expect(exec(reader)).toBeNull();
+});
+
+it('a transaction with a report goes to the primary, although reads go to replicas', () => {
+  const scene = new VirtualProxy({ reads: 'preferReplica' });
+  scene.cluster.advance(3000);
+  expect(exec(scene.connect(), 'GET a', 'ECHO here')).toEqual([null, 'here']);
+  const stats = scene.cluster.call(scene.ownerOf('a'), 'INFO', 'commandstats') as Uint8Array;
+  expect(new TextDecoder().decode(stats)).toContain('cmdstat_echo:calls=1');
 });
 
 it('PUBLISH follows the writes before it, and counts the subscribers', () => {

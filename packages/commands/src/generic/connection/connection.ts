@@ -1,7 +1,12 @@
 // What concerns the connection itself: HELLO, AUTH, PING, ECHO, SELECT, QUIT, RESET.
 
 import { DEFAULT_USER } from '@slotmesh/acl';
-import { isReceiptNote, isTimeNote, isUpstashName } from '@slotmesh/command-table/internal';
+import {
+  ALL_WRITES_OPTION,
+  isReceiptNote,
+  isTimeNote,
+  isUpstashName,
+} from '@slotmesh/command-table/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.ts';
@@ -155,6 +160,8 @@ export function helloCommand(context: CommandContext, args: Arguments, reply: Re
   }
   if (name !== null) session.name = name;
   if (options.messages !== undefined) context.server.messages.greet(session, options.messages);
+  // Every command brings the session's replication offset up to date.
+  if (options.awaitsAllWrites) context.server.filePositions?.awaitAll(session);
   session.isUpstash = isUpstashName(session.name);
   context.server.clientBudget.count(session);
   if (version === 2 || version === 3) reply.protocol = version;
@@ -168,6 +175,8 @@ interface HelloOptions {
   name: string | null;
   /** MESSAGES, with which a proxy asks for numbered messages. */
   messages?: Resumption | null;
+  /** ALL-WRITES, which a proxy sends before WAIT and WAITAOF. */
+  awaitsAllWrites?: boolean;
 }
 
 /** Null: the client has got an error. */
@@ -184,6 +193,8 @@ function helloOptions(context: CommandContext, args: Arguments): HelloOptions | 
       if (problem === null) options.name = latin1Of(args, i);
     } else if (more >= 1 && isWord(args, i, 'MESSAGES')) {
       options.messages = parseResumption(latin1Of(args, ++i));
+    } else if (isWord(args, i, ALL_WRITES_OPTION)) {
+      options.awaitsAllWrites = true;
     } else problem = `ERR Syntax error in HELLO option '${printedOf(args, i)}'`;
     if (problem === null) continue;
     context.error(problem);
