@@ -65,6 +65,17 @@ test('a script that has written goes on in parts, and does nothing twice', () =>
   expect(replication.take()).toEqual(['MULTI', ...Array(41).fill('0 INCR n'), 'EXEC'].map(lower));
 });
 
+test.each([
+  ['commands that walk all keys', "for i = 1, 50 do redis.call('KEYS', '*') end"],
+  ['hashes of long texts', "local s = string.rep('x', 1e6) for i = 1, 30 do redis.sha1hex(s) end"],
+])('a script is paused whose time goes into a few %s', (_, script) => {
+  const node = slowNode();
+  const client = node.connect();
+  expect(client.run('EVAL', `${script} return 1`, '0')).toBe('');
+  runTurns(node);
+  expect(client.take()).toBe(':1\r\n');
+});
+
 test('other clients evict no key while a script is paused', () => {
   const node = slowNode();
   const client = node.connect();

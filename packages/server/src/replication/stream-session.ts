@@ -118,7 +118,12 @@ export class StreamSession {
 
   readonly #run = (): void => {
     if (this.#isClosed) return;
-    const { time, setReading, failed } = this.#parts;
+    const { time, setReading, failed, processor } = this.#parts;
+    // A script may have been paused between two slices. It must not see the data change.
+    if (this.#isBehind && processor.isBusy) {
+      processor.whenIdle(this.#run);
+      return;
+    }
     const wasBehind = this.#isBehind;
     this.#isBehind = !this.#executeSlice();
     if (this.#refusal !== null) {

@@ -175,6 +175,38 @@ describe('a script at a replica', () => {
     expect([talk.hear(3000), cluster.settled(3)]).toEqual([['OK', 7], P]);
   });
 
+  it('causes no failover, although the other replica runs one too', () => {
+    const cluster = start();
+    for (const node of [1, 2])
+      talks(cluster, 1, node)[0].send('READONLY', evalOf(slow(8000), 'EVAL_RO'));
+    cluster.advance(100);
+    cluster.send(P, 'SET b 1');
+    cluster.advance(12_000);
+    expect([cluster.settled(3), cluster.status(P).term]).toEqual([P, '1']);
+  });
+
+  it('sees no write of a stream that the replica was catching up with', () => {
+    const cluster = start({});
+    const [talk] = talks(cluster, 1, 1);
+    talk.send('READONLY');
+    const { processor } = cluster.nodes[1].server;
+    const apply = processor.executeUnitFromPrimary.bind(processor);
+    const read = "redis.call('GET', KEYS[1])";
+    const script = `local a = ${read} ${slow(1000)} return a == ${read}`;
+    let count = 0;
+    processor.executeUnitFromPrimary = (...args) => {
+      cluster.nodes[1].leap(1);
+      if (++count === 1) talk.send(evalOf(script, 'EVAL_RO'));
+      // The stream takes many turns, so the script begins between two of its slices.
+      if (count % 32 === 0) cluster.stall(1);
+      apply(...args);
+    };
+    cluster.send(P, ...Array.from({ length: 1000 }, () => 'INCR b'));
+    expect(talk.hear(5000)).toEqual(['OK', 1]);
+    talk.send('GET b');
+    expect(talk.hear(100)).toEqual(['1000']);
+  });
+
   it.each([1, 2])('leaves the succession to the other member (node %i)', (busy) => {
     const cluster = start({});
     talks(cluster, 1, busy)[0].send('READONLY', evalOf(ENDLESS, 'EVAL_RO'));

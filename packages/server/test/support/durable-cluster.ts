@@ -36,7 +36,7 @@ export class DurableCluster extends MemoryCluster {
       // A script takes a millisecond by logging this word.
       log: (node, line) => {
         if (line.endsWith('work')) this.nodes[node].leap(1);
-        else if (line.endsWith('compute')) this.#compute(node);
+        else if (line.endsWith('compute')) this.stall(node);
       },
     });
     this.shard = Array.from({ length: 1 + replicas }, (_, index) => index * primaries);
@@ -47,7 +47,8 @@ export class DurableCluster extends MemoryCluster {
     this.advance(10);
   }
 
-  #compute(index: number): void {
+  /** The present turn of a node takes {@link COMPUTE_MS} longer. */
+  stall(index: number): void {
     const node = this.nodes[index];
     const beforeMs = this.#aheadMs.get(index) ?? 0;
     this.#aheadMs.set(index, beforeMs + COMPUTE_MS);

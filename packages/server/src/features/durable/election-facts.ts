@@ -24,6 +24,8 @@ export class ServerElectionFacts implements ElectionFacts {
     const { cluster, server } = this.#parts;
     const { topology } = cluster;
     this.#startedMs ??= server.clocks.clusterNow();
+    // A replica applies nothing during a script, so its primary may resign for want of it, as before its start.
+    if (server.processor.availability.isBusy) this.#startedMs = server.clocks.clusterNow();
     const former = new Map(this.#unlinkedMs);
     this.#unlinkedMs.clear();
     for (const node of topology.nodes()) {
