@@ -1,6 +1,7 @@
 // The interface to a host that cannot stay silent until `busy-reply-threshold`. Scripts are paused earlier for it. The commands answer BUSY
 // while a script is paused, so such a host keeps the commands of its clients back until the threshold.
 
+/** What the runner of scripts asks and tells such a host. */
 export interface SlowScriptPort {
   /** How long scripts may run before the host needs a turn. Infinity: until the threshold. */
   readonly sliceMs: number;

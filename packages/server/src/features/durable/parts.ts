@@ -3,7 +3,6 @@
 import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { Durability } from '@slotmesh/durability';
 import type { Keyspace } from '@slotmesh/keyspace';
-import type { SlowScripts } from '../../clients/slow-scripts.ts';
 import type { ClusterNode } from '../../cluster/cluster-node.ts';
 import type { TableFile } from '../../cluster/table-file.ts';
 import type { Config } from '../../config/config.ts';
@@ -33,7 +32,7 @@ export interface DurableParts {
     readonly persistence: Persistence;
     readonly replication: NodeReplication;
     readonly exports: SlotExports;
-    readonly slowScripts: SlowScripts;
+    readonly slowScripts: { readonly isOverdue: boolean };
   };
   readonly cluster: ClusterNode;
   /** nodes.conf. */
