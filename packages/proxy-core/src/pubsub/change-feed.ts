@@ -9,6 +9,7 @@ import { OWN_ACCESS } from '../nodes/accesses.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { addressOf } from '../nodes/members.ts';
 import type { PrimariesWatcher } from '../nodes/primaries.ts';
+import { SILENCE_MS } from '../nodes/silence-limits.ts';
 import { eachElement, stringIn } from '../protocol/merge-replies.ts';
 import { repeat } from '../runtime/alarm.ts';
 import { concatBytes, utf8Text } from '../runtime/bytes.ts';
@@ -16,8 +17,6 @@ import type { Connection, Timer } from '../runtime/host.ts';
 import { delay, type Task } from '../runtime/task.ts';
 
 const CHECK_INTERVAL_MS = 1_000;
-/** A connection is opened anew after this many checks without a sign of life. */
-const SILENT_CHECKS_MAX = 5;
 /** One shard that is down must not keep clients from connecting. */
 const START_MS_MAX = 2_000;
 const START_CHECK_MS = 5;
@@ -106,7 +105,7 @@ export class ChangeFeed implements PrimariesWatcher {
       return;
     }
     for (const link of this.#links.values()) {
-      if (++link.silentChecks > SILENT_CHECKS_MAX) this.#close(link);
+      if (++link.silentChecks * CHECK_INTERVAL_MS > SILENCE_MS.subscription) this.#close(link);
       else if (link.missingReplies === 0) link.connection.write(PING);
     }
     if (!this.#isComplete) this.#listener.changesMissed();

@@ -17,6 +17,7 @@ import type { Cluster } from '../nodes/cluster.ts';
 import { addressOf } from '../nodes/members.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import type { PrimariesWatcher } from '../nodes/primaries.ts';
+import { SILENCE_MS } from '../nodes/silence-limits.ts';
 import { repeat } from '../runtime/alarm.ts';
 import { ByteBuffer } from '../runtime/byte-buffer.ts';
 import type { ClientMemory } from '../runtime/client-memory.ts';
@@ -31,12 +32,8 @@ import { SubscriptionLink, type SubscriptionListener } from './subscription-link
 import type { UnreadMessages } from './unread-messages.ts';
 import { groupOf, ON_ALL_PRIMARIES, ON_HUB, WantedSubscriptions } from './wanted-subscriptions.ts';
 
-const CHECK_INTERVAL_MS = 5_000;
-/**
- * At a check, a node counts as unreachable if it has been silent for this long after a command. Closing its connection loses messages, so a change
- * gets almost as much time as the PING of the previous check.
- */
-const SILENT_MS_MAX = CHECK_INTERVAL_MS - 1_000;
+/** A PING that has no reply is overdue at the next check. */
+const CHECK_INTERVAL_MS = SILENCE_MS.subscription + 1_000;
 const RETRY_DELAY_MS = 100;
 /** The table can have a move before its source has named it to the subscriber. The source gets this many delays for that. */
 const MOVE_WAITS_MAX = 10;
@@ -406,7 +403,7 @@ export class Subscriptions implements PrimariesWatcher {
       this.#checks = undefined;
     }
     for (const link of [...this.#links.values()]) {
-      if (link.silentMs > SILENT_MS_MAX) {
+      if (link.silentMs > SILENCE_MS.subscription) {
         link.node.isReachable = false;
         link.close();
       } else if (!link.isWaiting) link.ping();
