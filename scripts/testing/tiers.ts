@@ -119,7 +119,7 @@ if (process.env.SLOTMESH_TEST_MEDIUM !== 'quick') LONG.push(...MEDIUM);
 /** The part of the long tier in which real processes fail over by real clocks. These files run one after the other. */
 const FAILOVER = [
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
-  'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,proxy-upgrade,replicas,tls-mixed,upgrade}.test.ts',
+  'apps/node/test/interop/{durable-mixed,key-events,mixed-cluster,mixed-failover,mixed-rules,proxy-upgrade,replicas,tls-mixed,upgrade}.test.ts',
   'apps/node/test/persistence/hanging-disk.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'apps/slotmesh/test/deploy/scenes.test.ts',

@@ -237,6 +237,18 @@ describe('a leader that is cut off', () => {
   });
 });
 
+it('no file has the note of an event', () => {
+  const scene = sceneWith('KEA');
+  scene.subscriber(EXPIRED);
+  run(scene.direct(0), 'SET session 1 PX 50');
+  scene.cluster.advance(2000);
+  for (const { disk } of scene.cluster.nodes) {
+    const text = Buffer.concat([...disk.files.values()]).toString('latin1');
+    expect(text).toMatch(/SET.*session.*UNLINK.*session/s);
+    expect(text).not.toMatch(/__key|PING/);
+  }
+});
+
 it('direct subscribers get the events of their own node once', () => {
   const scene = sceneWith('EA');
   scene.subscriber(EXPIRED);
