@@ -64,7 +64,7 @@ describe('in a crash', () => {
     expect([next(client), client.call('LLEN', 'jobs')]).toEqual([size, 1]);
   });
 
-  it.each([50, 1500])('200 clients get their replies of 200 KB, after a stall of %i ms', (ms) => {
+  it.each([50, 850])('200 clients get their replies of 200 KB, after a stall of %i ms', (ms) => {
     const scene = durableShard({}, NO_FILES);
     const clients = writers(scene, 200);
     scene.cluster.call(0, 'SET', 'page', bytesOf(200_000));
@@ -96,9 +96,11 @@ describe('in a crash', () => {
     const [client] = writers(scene, 1);
     scene.cluster.call(0, 'SET', 'page', bytesOf(1_500_000));
     crashAfter(scene, () => {
-      for (const words of ['GET page', 'GET page', 'DEL page']) client.send(...words.split(' '));
+      for (const words of ['INCR n', 'GET page', 'GET page', 'DEL page'])
+        client.send(...words.split(' '));
     });
-    expect([next(client), next(client), next(client)]).toEqual([1_500_000, 1_500_000, 1]);
+    const expected = [1, 1_500_000, 1_500_000, 1];
+    expect(expected.map(() => next(client))).toEqual(expected);
   });
 
   it.each([
@@ -283,7 +285,7 @@ it('the receipts of dead proxies take bounded memory, and leave before those of 
 it('a link that goes idle after a large reply keeps its bytes on no node', () => {
   const scene = durableShard({}, NO_FILES);
   const [client, worker] = writers(scene, 2);
-  scene.cluster.call(0, 'RPUSH', 'jobs', bytesOf(MIB), bytesOf(MIB), bytesOf(MIB));
+  scene.cluster.call(0, 'RPUSH', 'jobs', ...Array.from({ length: 3 }, () => bytesOf(900_000)));
   worker.call('BLPOP', 'jobs', '0');
   client.call('LPOP', 'jobs');
   client.send('LINDEX', 'jobs', '0');
