@@ -9,6 +9,11 @@ export const RECEIPTS_COMMAND = 'SLOTMESH.RECEIPTS';
 /** The error for a write on a link that has to send OPEN again. The write has not run. */
 export const RECEIPTS_CLOSED = 'TRYAGAIN this node keeps no receipts for the proxy at the moment';
 
+/** Names a command of a link in the reply to OVERDUE. Any client may ask, so the name has only the last digits of the ticket. */
+export function linkCommandName(ticket: string, number: number): string {
+  return `${ticket.slice(-4)}/${number}`;
+}
+
 /** A note is an ECHO whose message begins with this text, because every server skips an ECHO. */
 export const RECEIPT_NOTE_HEAD = 'slotmesh-receipt';
 

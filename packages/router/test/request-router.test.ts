@@ -101,8 +101,8 @@ it('repeats a read of a durable shard at both of its silent primaries, but at no
     table.update([[{ start: 0, end: 16383, primary: node(primary), replicas: [] }]]);
   const lose = (nowMs: number) => {
     const request = take();
-    const facts = { effect: 'unknown', isDurable: true, closing: 'none', suspicion: 'sole' };
-    router.settle(nowMs, request, { ...facts, node: request.lane.node });
+    router.clear(request);
+    router.lost(nowMs, request, true, true);
   };
   send(0, 'HGETALL a');
   lose(0);

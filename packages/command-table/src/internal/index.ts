@@ -12,6 +12,7 @@ export { type ClientFields, type ClientFilter, readClientFilters } from '../clie
 export { disclosureOf, isHarmless } from '../harmless.ts';
 export {
   isReceiptNote,
+  linkCommandName,
   RECEIPT_NOTE_HEAD,
   RECEIPTS_CLOSED,
   RECEIPTS_COMMAND,

@@ -7,6 +7,8 @@ export interface SlowScriptPort {
   readonly sliceMs: number;
   /** The paused script continues although writes are paused, as one that runs in one piece does. */
   readonly outlastsPauses: boolean;
+  /** The paused script has run for so long that a primary has to be replaced. */
+  readonly isOverdue: boolean;
   /** A part of a script is over, this long after the script's start. */
   paused(elapsedMs: number): void;
   /** A script that was paused has ended. */

@@ -264,6 +264,7 @@ export class ScriptRunner {
       this.#logSlow(task, Math.floor(elapsedUs / 1000));
     }
     server.slowScripts?.paused(elapsedUs / 1000);
+    if (server.slowScripts?.isOverdue) this.#server.receipts.noteOverdue(context.session);
     this.calls.pause();
     this.#server.availability.setBusy(true);
     // EXEC waits for the scripts in it.

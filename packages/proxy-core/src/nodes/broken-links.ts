@@ -2,6 +2,7 @@
 // wait meanwhile. Then the router decides once about each request.
 
 import { CommandFlag } from '@slotmesh/command-table';
+import { linkCommandName } from '@slotmesh/command-table/internal';
 import type { Hazard } from '@slotmesh/router';
 import { hazardOf, type Loss, type PendingRequest } from '@slotmesh/router/internal';
 import { startTask, type Task } from '../runtime/task.ts';
@@ -9,7 +10,7 @@ import { askForReceipts, type ReceiptsAsker } from './ask-for-receipts.ts';
 import type { NodeHealth, NodeState } from './node-health.ts';
 import { outcomesOf, type Receipts, type SentRequest } from './receipt-rule.ts';
 import type { BrokenLink, LostRequest } from './request-link.ts';
-import { suspicionsOf } from './suspicion.ts';
+import { type Suspect, suspicionsOf } from './suspicion.ts';
 
 /** Commands that act on the node itself have neither flag. */
 const REPLICATED = CommandFlag.write | CommandFlag.mayReplicate;
@@ -26,9 +27,10 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
 function* settle(host: BrokenLinkHost, link: BrokenLink): Task<void> {
   const { node, ticket } = link;
   const requests = link.refusesWrites ? link.requests.map(asRefused) : link.requests;
-  const suspects = requests.map((lost) => suspectOf(lost));
-  const hasSuspect = suspects.some(({ hazard }) => hazard !== 'none');
+  const hasSuspect = requests.some((lost) => hazardIn(lost) !== 'none');
   const state = hasSuspect || link.closing === 'alone' ? yield* stateOf(host, link) : 'answering';
+  const overdue = host.health.overdueOf(node);
+  const suspects = requests.map((lost) => suspectOf(lost, ticket, overdue));
   const suspicions = suspicionsOf(suspects, state);
   // A limit closes a connection at once. A node that answers after a silence was holding the reply.
   const wasHeld = link.closing === 'alone' && link.silentSinceMs !== null && state === 'answering';
@@ -62,21 +64,27 @@ function* settle(host: BrokenLinkHost, link: BrokenLink): Task<void> {
   }
 }
 
-/** A node that has closed the link is asked anew, because it may have woken up. */
+/** A node that has shown any sign of life is asked anew, because it may have woken up or given up a script since. */
 function* stateOf({ health }: BrokenLinkHost, link: BrokenLink): Task<NodeState> {
   const { node, silentSinceMs, closing } = link;
   if (silentSinceMs === null) return 'answering';
-  const known = health.stateInSilence(node, silentSinceMs);
-  if (known === 'answering' || (known !== null && closing === 'none')) return known;
-  return yield* health.probed(node);
+  const isGone = closing === 'none' && health.stateInSilence(node, silentSinceMs) === 'silent';
+  if (!isGone) yield* health.probed(node);
+  return health.stateInSilence(node, silentSinceMs) ?? health.stateOf(node);
 }
 
 /** A command that blocks is silent by its nature. */
-function suspectOf({ request, wasSent }: LostRequest): { hazard: Hazard; runsScript: boolean } {
-  const { command, wait } = request;
-  if (!wasSent || wait !== null) return { hazard: 'none', runsScript: false };
-  if (command === null) return { hazard: request.hazard, runsScript: request.hazard === 'stall' };
-  return { hazard: hazardOf(command), runsScript: (command.flags & CommandFlag.script) !== 0 };
+function hazardIn({ request, wasSent }: LostRequest): Hazard {
+  if (!wasSent || request.wait !== null) return 'none';
+  return request.command === null ? request.hazard : hazardOf(request.command);
+}
+
+function suspectOf(lost: LostRequest, ticket: string | null, overdue: string | null): Suspect {
+  const { command, linkNumber } = lost.request;
+  const hazard = hazardIn(lost);
+  const runsScript = hazard === 'stall' && command?.fullName !== 'lcs';
+  const isNamed = runsScript && ticket !== null && linkCommandName(ticket, linkNumber) === overdue;
+  return { hazard, runsScript, isOverdue: overdue === null ? null : isNamed };
 }
 
 function isSentWrite({ request, wasSent }: LostRequest): boolean {

@@ -1,5 +1,6 @@
 // What the proxy knows about the life of each node. One probe for each node serves all its links.
 
+import { RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
 import { ReplyError } from '@slotmesh/resp';
 import type { ClusterNode, SlotTable } from '@slotmesh/router';
 import type { HostNetwork } from '../runtime/host.ts';
@@ -18,8 +19,10 @@ interface Health {
   askedMs: number;
   /** The start of the last probe that has found the node `answering`. */
   answeredMs: number;
+  /** Its last reply to OVERDUE. Null if it has given none. */
+  overdue: string | null;
   /** Called at the end of the running probe. Null while none runs. */
-  waiting: ((state: NodeState) => void)[] | null;
+  waiting: (() => void)[] | null;
   /** What a node of its shard has answered to OPEN last. */
   isDurable: boolean;
 }
@@ -55,12 +58,22 @@ export class NodeHealth {
     this.hasDurableShard = known.some((one) => this.#of(one).isDurable);
   }
 
+  /** What the last probe has found. */
+  stateOf(node: ClusterNode): NodeState {
+    return this.#of(node).state;
+  }
+
   /** What the probes have found since a link fell silent at this time. Null if none has asked since the link has stalled. */
   stateInSilence(node: ClusterNode, sinceMs: number): NodeState | null {
     const { state, askedMs, answeredMs } = this.#of(node);
     if (askedMs - sinceMs < STALL_MS) return null;
     // No command of the link has stopped a node that has answered meanwhile. It holds the replies for its replicas, or the link is cut.
     return answeredMs - sinceMs >= STALL_MS ? 'answering' : state;
+  }
+
+  /** The name of the command whose script has cost the node its lead. Empty if there is none, and null if the node does not say. */
+  overdueOf(node: ClusterNode): string | null {
+    return this.#of(node).overdue;
   }
 
   /** Asks the node, unless a probe is running. */
@@ -72,8 +85,8 @@ export class NodeHealth {
     this.#parts.turn.defer(() => startTask(this.#parts.turn, this.#probe(node, health)));
   }
 
-  /** The result of {@link probe}. */
-  probed(node: ClusterNode): Task<NodeState> {
+  /** Ends with the {@link probe}. */
+  probed(node: ClusterNode): Task<void> {
     return waitFor((resume) => {
       this.probe(node);
       this.#of(node).waiting?.push(resume);
@@ -82,20 +95,28 @@ export class NodeHealth {
 
   *#probe(node: ClusterNode, health: Health): Task<void> {
     const askedMs = this.#parts.turn.time.monotonicMs();
-    const state = yield* this.#ask(node);
+    const state = yield* this.#ask(node, health);
     const waiting = health.waiting ?? [];
     health.waiting = null;
     health.state = state;
     health.askedMs = askedMs;
     if (state === 'answering') health.answeredMs = askedMs;
     if (state !== 'silent') this.#parts.onAnswered(node);
-    for (const resume of waiting) resume(state);
+    for (const resume of waiting) resume();
   }
 
-  *#ask(node: ClusterNode): Task<NodeState> {
+  *#ask(node: ClusterNode, health: Health): Task<NodeState> {
     const { network, greeting } = this.#parts;
+    const questions = this.isDurable(node) ? [['PING'], [RECEIPTS_COMMAND, 'OVERDUE']] : [['PING']];
     try {
-      const [reply] = yield* askNode(network, node, greeting(), [['PING']], SILENCE_MS.probe);
+      const [reply, overdue] = yield* askNode(
+        network,
+        node,
+        greeting(),
+        questions,
+        SILENCE_MS.probe,
+      );
+      health.overdue = typeof overdue === 'string' ? overdue : null;
       return reply instanceof ReplyError && reply.message.startsWith('BUSY ')
         ? 'busy'
         : 'answering';
@@ -113,6 +134,7 @@ export class NodeHealth {
         state: 'silent',
         askedMs: never,
         answeredMs: never,
+        overdue: null,
         waiting: null,
         isDurable: false,
       };

@@ -12,6 +12,8 @@ const SUSPECTS = {
   lcs: { hazard: 'stall', runsScript: false },
   eval: { hazard: 'stall', runsScript: true },
 };
+SUSPECTS.named = { ...SUSPECTS.eval, isOverdue: true };
+SUSPECTS.unnamed = { ...SUSPECTS.eval, isOverdue: false };
 const BLAMED = /may have stopped the node$/;
 
 it.each([
@@ -19,13 +21,15 @@ it.each([
   ['busy', 'eval eval keys', 'proven none none'],
   ['busy', 'get eval', 'none none'],
   ['busy', 'lcs', 'none'],
+  ['busy', 'unnamed named', 'none proven'],
+  ['answering', 'unnamed named', 'none proven'],
   ['silent', 'get eval', 'none sole'],
   ['silent', 'get keys', 'none sole'],
   ['silent', 'keys keys', 'shared shared'],
   ['silent', 'keys lcs', 'shared sole'],
   ['silent', 'eval lcs', 'shared shared'],
 ])('a node that is %s with %s: %s', (state, names, expected) => {
-  const requests = names.split(' ').map((name) => SUSPECTS[name]);
+  const requests = names.split(' ').map((name) => ({ isOverdue: null, ...SUSPECTS[name] }));
   expect(suspicionsOf(requests, state).join(' ')).toBe(expected);
 });
 

@@ -59,6 +59,8 @@ const BLAMED = `${LOST}. It is not repeated, because it may have stopped the nod
 const ABANDONED = 'TRYAGAIN the client has left';
 /** The cursor of one node means something else at another. */
 const HAS_CURSOR: ReadonlySet<string | undefined> = new Set(['hscan', 'sscan', 'zscan']);
+/** The requests that `clear` has marked for their next loss. */
+const CLEARED: WeakSet<RoutedRequest> = new WeakSet();
 const encoder = new TextEncoder();
 
 const RULES: OptionRules<RouterOptions> = {
@@ -303,6 +305,21 @@ export class RequestRouter {
     (request as PendingRequest).lane.isInterrupted = true;
   }
 
+  /** @deprecated Give the effect `none` to `settle`. @internal */
+  clear(request: RoutedRequest): void {
+    CLEARED.add(request);
+  }
+
+  /** @deprecated Ask the node first, and give the suspicion `none` to `settle`. @internal */
+  excuse(request: RoutedRequest, node: ClusterNode): void {
+    const pending = request as PendingRequest;
+    if (!pending.isRead || !wasSilentWith(pending.losses, node)) return;
+    pending.losses = pending.losses.map((loss) =>
+      loss.node.isSameAs(node) ? { ...loss, suspicion: 'none' } : loss,
+    );
+    pending.repetition = 'repeat';
+  }
+
   /** The caller has not written the request, and gives it back. @internal */
   takeBack(nowMs: number, request: RoutedRequest): void {
     const { lane } = request as PendingRequest;
@@ -512,10 +529,12 @@ export class RequestRouter {
 
 /** The facts that a caller has without receipts and without asking the node. */
 function plainLoss(request: RoutedRequest, wasSent: boolean, hasStalled: boolean): Loss {
+  const isCleared = CLEARED.delete(request);
+  const effect = isCleared ? 'none' : 'unknown';
   return {
     node: (request as PendingRequest).lane.node as ClusterNode,
-    effect: wasSent ? 'unknown' : 'unsent',
-    isDurable: false,
+    effect: wasSent ? effect : 'unsent',
+    isDurable: isCleared,
     closing: 'none',
     suspicion: wasSent && hasStalled ? 'sole' : 'none',
   };

@@ -16,7 +16,7 @@ const CLOSINGS_MAX = 4;
  * - `none`: the node was not silent, has answered elsewhere, or was running another command.
  * - `shared`: the node was silent, and the connection had other requests that are as hazardous.
  * - `sole`: the node was silent, and the connection had no such request.
- * - `proven`: the node was still running this request.
+ * - `proven`: the node has named this request, or was still running it.
  */
 export type Suspicion = 'none' | 'shared' | 'sole' | 'proven';
 

@@ -6,7 +6,11 @@
 // shard has given away. That write ends with the slot's keys, but its receipt would stay.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { RECEIPTS_CLOSED, RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
+import {
+  linkCommandName,
+  RECEIPTS_CLOSED,
+  RECEIPTS_COMMAND,
+} from '@slotmesh/command-table/internal';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { InfoField } from '@slotmesh/metrics';
 import { type Arguments, latin1 } from '@slotmesh/resp';
@@ -74,6 +78,8 @@ export class Receipts {
   #tenure: object | null = null;
   /** A replica has continued during a pause. */
   #owesLinks = false;
+  /** The last command of a link whose script has cost this node its lead. */
+  #overdue = '';
 
   constructor(parts: ReceiptsParts) {
     this.#parts = parts;
@@ -149,12 +155,19 @@ export class Receipts {
     if (isAcknowledgement && state !== null) this.#acknowledge(state, args);
     else if (args.count === 2 && isWord(args, 1, 'END') && state !== null)
       this.#end(session, state);
+    else if (args.count === 2 && isWord(args, 1, 'OVERDUE') && session.transaction === null)
+      session.reply.simple(this.#overdue);
     else if (args.count < 3 || args.count > 4 || session.transaction !== null) return false;
     else if (isWord(args, 1, 'OPEN') && args.count === 3) this.#open(session, args);
     else if (isWord(args, 1, 'CLOSE') && (args.count === 3 || isSlot(args, 3)))
       this.#close(session, args);
     else return false;
     return true;
+  }
+
+  /** The session's script has run for too long. Its proxy must not repeat it at the successor. */
+  noteOverdue({ receipts }: Session): void {
+    if (receipts !== null) this.#overdue = linkCommandName(hexOf(receipts.id), receipts.number);
   }
 
   /** ACK has no number and no reply. */
