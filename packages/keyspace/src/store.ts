@@ -18,6 +18,9 @@ import { fieldTimerMs } from './value-kind.ts';
 /** What all blank stores have in place of their tables by slot, which take 192 KiB. */
 const ZEROS: ArrayBuffer = new ArrayBuffer(SLOT_COUNT * Uint32Array.BYTES_PER_ELEMENT);
 
+/** See {@link Store.walk}. */
+const GROUP_BITS = 8;
+
 export class Store {
   /** The store of a database that is not in use. It can be read, and has to be replaced before the first key is added. */
   readonly isBlank: boolean;
@@ -186,7 +189,8 @@ export class Store {
 
   /**
    * Visits about `count` entries in the order of slots and hashes, from `fromSlot` and `fromHash` up to `lastSlot`.
-   * Entries with the same hash are visited together. Returns false at the end; otherwise `nextSlot` and `nextHash` say
+   * Entries whose hashes differ only in the last byte are visited together. So that byte of `nextHash` is 0, which leaves the proxy room
+   * in its cursors. Returns false at the end; otherwise `nextSlot` and `nextHash` say
    * where to continue. The visitor must not change the store. The slots of `skipped` are left out.
    */
   walk(
@@ -203,19 +207,20 @@ export class Store {
     let hash = fromHash;
     for (let slot = fromSlot; slot <= lastSlot; slot++, hash = 0) {
       if (index.counts[slot] === 0 || skipped.has(slot)) continue;
+      let last = -1;
       for (; index.seek(slot, hash, view); hash = view.hashEnd) {
         const { words, first, end } = view;
-        let last = -1;
         for (let at = first; at < end; at += 2) {
           const next = words[at] >>> 0;
           if (words[at + 1] === 0 || next < hash) continue;
-          if (left <= 0 && next !== last) {
+          const group = next >>> GROUP_BITS;
+          if (left <= 0 && group !== last) {
             this.nextSlot = slot;
-            this.nextHash = next;
+            this.nextHash = group * 2 ** GROUP_BITS;
             return true;
           }
           visit(words[at + 1]);
-          last = next;
+          last = group;
           left--;
         }
       }

@@ -4,6 +4,7 @@ import { COMMANDS, CommandTable } from '@slotmesh/command-table';
 import { describe, expect, it } from 'vitest';
 import { RuleTable } from '../src/commands/rule-table.ts';
 import { ScanOrder } from '../src/commands/scan.ts';
+import { durableShard } from './support/durable-shard.ts';
 import { addEmptyPrimary, failOver, moveSlotOf, SlotMove, shown } from './support/operator.ts';
 import { type VirtualClient, VirtualProxy } from './support/virtual-proxy.ts';
 
@@ -140,13 +141,13 @@ describe('WATCH', () => {
 });
 
 describe('SCAN', () => {
-  /** Scans like a client that keeps the cursor in a double. */
+  /** Scans like a client that keeps the cursor in a number of Lua or cjson. */
   function scanAll(client: VirtualClient, afterStep: (step: number) => void = () => {}): string[] {
     const found: string[] = [];
     let cursor = 0;
     for (let step = 0; step === 0 || cursor !== 0; step++) {
       const [next, keys] = client.call('SCAN', String(cursor), 'COUNT', '5') as [string, string[]];
-      cursor = Number(next);
+      cursor = Number(Number(next).toPrecision(14));
       expect(Number.isSafeInteger(cursor) && step < 200).toBe(true);
       found.push(...keys);
       afterStep(step);
@@ -154,7 +155,7 @@ describe('SCAN', () => {
     return found.sort();
   }
 
-  it('has cursors that a double holds, also in a slot that a node imports', () => {
+  it('has cursors of 14 digits, also in a slot that a node imports', () => {
     const scene = new VirtualProxy({}, { replicas: 0 });
     const client = scene.connect();
     fill(client);
@@ -190,11 +191,55 @@ describe('SCAN', () => {
       primaryOf: (slot) => ({ host: 'h', port: 7000 + (slot >> 4) }),
     });
     for (const nodeCursor of [0n, 2n ** 35n - 1n, 2n ** 46n - 1n]) {
-      const cursor = order.encode({ index: 1023, nodeCursor }) ?? 0n;
+      const cursor = order.encode({ index: 1023, nodeCursor }, 0n) ?? 0n;
       expect(cursor).toBeLessThan(2n ** 53n);
       expect(order.decode(cursor)).toEqual({ index: 1023, nodeCursor });
     }
-    expect(order.encode({ index: 1, nodeCursor: 2n ** 46n - 1n })).toBeNull();
-    expect(order.encode({ index: 1, nodeCursor: 2n ** 63n })).toBeNull();
+    expect(order.encode({ index: 1, nodeCursor: 2n ** 46n - 1n }, 0n)).toBeNull();
+    expect(order.encode({ index: 1, nodeCursor: 2n ** 63n }, 0n)).toBeNull();
+  });
+
+  it('continues with a cursor of release 0.7.0, and keeps its form', () => {
+    const order = new ScanOrder({ slots: [0], primaryOf: () => ({ host: 'h', port: 7000 }) });
+    const mark = (order.encode({ index: 0, nodeCursor: 0n }, 0n) ?? 0n) % 64n;
+    const released = (nodeCursor: bigint) => (nodeCursor << 7n) | 64n | mark;
+    const [first, last] = [(9000n << 32n) | 0x1234n, 2n ** 46n - 256n];
+    expect(order.decode(released(first))).toEqual({ index: 0, nodeCursor: first });
+    expect(order.encode({ index: 0, nodeCursor: last }, released(first))).toBe(released(last));
+    expect(order.encode({ index: 0, nodeCursor: last }, 0n)).toBeLessThan(10n ** 14n);
+  });
+
+  it('has cursors of 14 digits in a transaction of a single shard', () => {
+    const client = durableShard().connect();
+    fill(client);
+    const found: string[] = [];
+    let cursor = '0';
+    do {
+      client.call('MULTI');
+      client.call('SCAN', cursor, 'COUNT', '5');
+      const [[next, keys]] = client.call('EXEC') as [[string, string[]]];
+      expect(next).toMatch(/^\d{1,14}$/);
+      found.push(...keys);
+      cursor = next;
+    } while (cursor !== '0');
+    expect(found.sort()).toEqual([...KEYS].sort());
+  });
+
+  it.each([
+    ['HSCAN', (i: number) => ['HSET', 'c', `${i}`, 'x'], 2],
+    ['SSCAN', (i: number) => ['SADD', 'c', `m${i}`], 1],
+    ['ZSCAN', (i: number) => ['ZADD', 'c', '0', `${i}`], 2],
+    ['SCAN', (i: number) => ['SET', `{c}${i}`, 'x'], 1],
+  ])('a script keeps the cursor of %s in cjson and in a number', (name, add, width) => {
+    const client = durableShard().connect();
+    for (let i = 0; i < 600; i++) client.send(...add(i));
+    for (let i = 0; i < 600; i++) client.next();
+    const script = `local cursor, count = 0, 0
+      repeat
+        local page = redis.call('${name}', ${name === 'SCAN' ? '' : 'KEYS[1],'} tostring(cursor))
+        cursor, count = cjson.decode(cjson.encode(tonumber(page[1]))), count + #page[2]
+      until cursor == 0
+      return count`;
+    expect(client.call('EVAL', script, '1', 'c')).toBe(600 * width);
   });
 });

@@ -13,9 +13,11 @@ import { scanOptions, writeScan } from './scan-options.ts';
 
 const POSITION_MAX = 2 ** 32 - 1;
 const NO_POSITION = -1;
-/** A cursor with a mark fits into a double. */
-const MARK_MAX = 2 ** 20 - 1;
 const MARK_UNIT = 2 ** 32;
+/** Lua and cjson print 14 digits of a number, so a cursor has no more. */
+const OWN_MARK_MAX = Math.floor(10 ** 14 / MARK_UNIT) - 1;
+/** Of a primary of release 0.7.0. */
+const MARK_MAX = 2 ** 20 - 1;
 const NO_NAME: Uint8Array = new Uint8Array(0);
 
 type NameUser<Result> = (bytes: Uint8Array, start: number, end: number) => Result;
@@ -88,7 +90,7 @@ function startOf(
     return { mark: 0, from: Math.min(cursor, POSITION_MAX) };
   const given = { mark, from: cursor % MARK_UNIT };
   if (clusterRole === 'replica' || (mark === 0 && cursor > 0)) return given;
-  const own = 1 + (scanPositionOf(collections.probe, NO_NAME, 0, 0) % MARK_MAX);
+  const own = 1 + (scanPositionOf(collections.probe, NO_NAME, 0, 0) % OWN_MARK_MAX);
   return mark === own ? given : { mark: own, from: 0 };
 }
 

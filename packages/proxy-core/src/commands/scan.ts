@@ -8,6 +8,10 @@
 // The second form is for slotmesh, whose cursors have a slot above their lowest 32 bits: the node is the owner of that slot. If neither
 // form can hold a cursor, the proxy scans on until one can.
 //
+// Lua and cjson keep only 14 digits. So a scan uses a short form while it can, which is the first form with an index that no node has.
+// It holds the cursor of slotmesh without its last byte, which is 0, or else the index of a node whose scan begins. A proxy of 0.7.0 or
+// older starts again at such a cursor. So a scan that has had a long form keeps it, and ends however the proxies take turns.
+//
 // The mark stands for the addresses of the node and of those before it. If it differs, a cursor may belong to another node, or a node
 // may have been skipped, and the scan starts again. Then keys are returned twice, which SCAN allows.
 
@@ -27,6 +31,11 @@ const MARK_COUNT = 61;
 const INDEX_BITS = 11n;
 const POSITION_BITS = 46n;
 const SLOT_SHIFT = 32n;
+/** The indexes from here on stand for the short form, and hold its lowest bits. */
+const SHORT_INDEX = 1024n;
+const ZERO_BITS = 8n;
+/** In the short form, the indexes follow the cursors. */
+const FIRST_INDEX = 1n << (POSITION_BITS - ZERO_BITS);
 const MINUS = 0x2d;
 
 /** Where a scan continues. */
@@ -37,6 +46,10 @@ export interface ScanPosition {
 }
 
 const START: ScanPosition = { index: 0, nodeCursor: 0n };
+
+const hasSlot = (cursor: bigint): boolean => ((cursor >> MARK_BITS) & 1n) === 1n;
+const bodyOf = (cursor: bigint): bigint =>
+  BigInt.asUintN(Number(POSITION_BITS), cursor >> (MARK_BITS + 1n));
 
 /** The primaries at one moment, in the order of a scan. */
 export class ScanOrder {
@@ -57,10 +70,14 @@ export class ScanOrder {
     return this.#indexOf(this.slots[index]) === index;
   }
 
-  /** Null if no cursor can hold the position. */
-  encode({ index, nodeCursor }: ScanPosition): bigint | null {
+  /** Null if no cursor can hold the position. `previous` is the cursor that the client has sent. */
+  encode({ index, nodeCursor }: ScanPosition, previous: bigint): bigint | null {
     const pack = (position: bigint, form: bigint) =>
       (((position << 1n) | form) << MARK_BITS) | BigInt(this.#markOf(index));
+    const mayBeShort = previous === 0n || this.#shortIn(previous) !== null;
+    const short = mayBeShort ? this.#shortOf({ index, nodeCursor }) : null;
+    if (short !== null)
+      return pack(((short / SHORT_INDEX) << INDEX_BITS) | SHORT_INDEX | (short % SHORT_INDEX), 0n);
     const indexed = (nodeCursor << INDEX_BITS) | BigInt(index);
     if (indexed >> POSITION_BITS === 0n) return pack(indexed, 0n);
     if (nodeCursor >> POSITION_BITS !== 0n) return null;
@@ -69,14 +86,40 @@ export class ScanOrder {
 
   /** The start, if the cursor was made for other primaries. */
   decode(cursor: bigint): ScanPosition {
-    const position = BigInt.asUintN(Number(POSITION_BITS), cursor >> (MARK_BITS + 1n));
-    const hasSlot = ((cursor >> MARK_BITS) & 1n) === 1n;
-    const index = hasSlot
-      ? this.#indexOf(Number(position >> SLOT_SHIFT))
-      : Number(BigInt.asUintN(Number(INDEX_BITS), position));
+    const position = this.#positionIn(cursor);
+    const { index } = position;
     const mark = Number(BigInt.asUintN(Number(MARK_BITS), cursor));
-    if (index < 0 || index >= this.slots.length || mark !== this.#markOf(index)) return START;
-    return { index, nodeCursor: hasSlot ? position : position >> INDEX_BITS };
+    return index < 0 || index >= this.slots.length || mark !== this.#markOf(index)
+      ? START
+      : position;
+  }
+
+  #positionIn(cursor: bigint): ScanPosition {
+    const short = this.#shortIn(cursor);
+    if (short !== null && short >= FIRST_INDEX)
+      return { index: Number(short - FIRST_INDEX), nodeCursor: 0n };
+    const position = short === null ? bodyOf(cursor) : short << ZERO_BITS;
+    if (short !== null || hasSlot(cursor))
+      return { index: this.#indexOf(Number(position >> SLOT_SHIFT)), nodeCursor: position };
+    const index = Number(BigInt.asUintN(Number(INDEX_BITS), position));
+    return { index, nodeCursor: position >> INDEX_BITS };
+  }
+
+  /** What the short form holds for a position; null if it cannot. */
+  #shortOf({ index, nodeCursor }: ScanPosition): bigint | null {
+    if (this.slots.length > SHORT_INDEX) return null;
+    if (nodeCursor === 0n) return FIRST_INDEX + BigInt(index);
+    const short = nodeCursor >> ZERO_BITS;
+    const isWhole = short << ZERO_BITS === nodeCursor && short < FIRST_INDEX;
+    return isWhole && this.#indexOf(Number(nodeCursor >> SLOT_SHIFT)) === index ? short : null;
+  }
+
+  /** What a cursor of the short form holds; null for the other forms. */
+  #shortIn(cursor: bigint): bigint | null {
+    const body = bodyOf(cursor);
+    if (hasSlot(cursor) || (body & SHORT_INDEX) === 0n || this.slots.length > SHORT_INDEX)
+      return null;
+    return (body >> INDEX_BITS) * SHORT_INDEX + (body % SHORT_INDEX);
   }
 
   #indexOf(slot: number): number {
@@ -128,9 +171,9 @@ export function* scan(call: NodesCall, args: Arguments = call.args): Task<Uint8A
     if (!order.isCurrent(index)) {
       // Another node has got the cursor.
       yield* call.findPrimaries();
-      next = new ScanOrder(call).encode(START);
-    } else if (nodeCursor !== 0n) next = order.encode({ index, nodeCursor });
-    else next = ++index < order.slots.length ? order.encode({ index, nodeCursor }) : 0n;
+      next = new ScanOrder(call).encode(START, cursor);
+    } else if (nodeCursor !== 0n) next = order.encode({ index, nodeCursor }, cursor);
+    else next = ++index < order.slots.length ? order.encode({ index, nodeCursor }, cursor) : 0n;
   }
   return concatBytes([
     latin1Bytes(`*2\r\n$${String(next).length}\r\n${next}\r\n`),

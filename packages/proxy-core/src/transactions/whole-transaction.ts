@@ -73,7 +73,7 @@ export function* runAdapted(
       const one = nextOf(replies);
       const name = one[0] === MINUS ? '' : wordAt(args, 0);
       if (name === 'select') database = integerAt(args, 1) ?? database;
-      yield name === 'scan' ? withProxyCursor(order, one) : one;
+      yield name === 'scan' ? withProxyCursor(order, args, one) : one;
     }
   }
   const result = arrayOf(shown());
@@ -87,11 +87,15 @@ function withNodeCursor(order: ScanOrder, args: Arguments): Uint8Array {
   return encodeArguments(args, 1, String(order.decode(BigInt(cursor)).nodeCursor));
 }
 
-function withProxyCursor(order: ScanOrder, reply: Uint8Array): Uint8Array {
+function withProxyCursor(order: ScanOrder, args: Arguments, reply: Uint8Array): Uint8Array {
   const [next, keys] = elementsOf(reply);
   const nodeCursor = BigInt(utf8Text(stringIn(next)));
   if (nodeCursor === 0n) return reply;
   // The cursors of slotmesh always fit.
-  const cursor = order.encode({ index: 0, nodeCursor });
+  const previous = textAt(args, 1);
+  const cursor = order.encode(
+    { index: 0, nodeCursor },
+    /^\d+$/.test(previous) ? BigInt(previous) : 0n,
+  );
   return arrayOf([stringReply(latin1Bytes(String(cursor))), keys]);
 }
