@@ -72,9 +72,14 @@ describe('limits', () => {
   it('bind what a command adds, and never what it removes', () => {
     const table = newTable();
     table.change(numbered(DEFINITIONS_MAX + 5, 'text'), 1);
-    expect(table.exceededLimit(new Map([['more', 'text']]))).toBe('10000 names');
+    expect(table.exceededLimit(new Map([['more', 'text']]))).toBe('250000 names');
     expect(table.exceededLimit(numbered(1, null))).toBeNull();
-    expect(newTable().exceededLimit(numbered(17, 'x'.repeat(1_000_000)))).toMatch(/bytes in all/);
+    expect(newTable().exceededLimit(numbered(23, '\0'.repeat(1_000_000)))).toMatch(/bytes in all/);
+  });
+
+  it('allow 100,000 users, and several libraries of 16 MiB', () => {
+    expect(newTable().exceededLimit(numbered(100_000, 'x'.repeat(500)))).toBeNull();
+    expect(newTable().exceededLimit(numbered(3, '\xff'.repeat(2 ** 24)))).toBeNull();
   });
 
   it('keep the same deletions on all nodes', () => {

@@ -55,8 +55,8 @@ describe('a change of users', () => {
 
   it('is refused beyond the limit', () => {
     const site = new Site({ primaries: 1 });
-    const reply = site.run(0, 'ACL SETUSER', 'x'.repeat(2 ** 20));
-    expect(reply).toBe('-ERR cluster-sync-users allows at most 1048576 bytes each');
+    const reply = site.run(0, 'ACL SETUSER', '\x01'.repeat(11 * 2 ** 20));
+    expect(reply).toBe('-ERR cluster-sync-users allows at most 62914560 bytes each');
     expect(site.users()).toEqual(['default']);
   });
 });
@@ -254,4 +254,16 @@ it('a node with a full disk obeys deletions, but confirms nothing and takes no c
   site.advance(5 * NODE_TIMEOUT_MS + SETTLE_MS);
   expect(site.users()).toEqual(site.all('bob default'));
   expect(site.field(0, 'cluster_users_unconfirmed')).toBe('0');
+});
+
+it('a cluster has more than 10,000 users, and one command deletes them for good', () => {
+  const names = Array.from({ length: 10_500 }, (_, i) => `tenant${i}`);
+  const file = names.map((name) => `user ${name} on ~${name}:* +get\n`).join('');
+  const site = new Site({ primaries: 2, aclFiles: [file, ''] });
+  const counts = () => site.members.map((i) => site.nodes[i].server.config.users.list().length);
+  expect(site.run(1, ALICE)).toBe('OK');
+  expect(counts()).toEqual(site.all(10_502));
+  expect(site.run(1, 'ACL DELUSER', ...names)).toBe(10_500);
+  site.advance(SETTLE_MS);
+  expect(counts()).toEqual(site.all(2));
 });

@@ -25,13 +25,18 @@ export type Changes = ReadonlyMap<string, string | null>;
 
 export const ID_BYTES = 6;
 
-/** One definition travels in one message, and a PING may have to wait behind it. */
-export const DEFINITION_BYTES_MAX: number = 1024 * 1024;
+/** One definition travels in one message, and the bus of every release takes 64 MiB. Sizes are those of the JSON text. */
+export const DEFINITION_BYTES_MAX: number = 60 * 1024 * 1024;
 /** The file is rewritten for each change. Both limits bind commands, not the union of two sides of a partition. */
-export const TOTAL_BYTES_MAX: number = 16 * 1024 * 1024;
-export const DEFINITIONS_MAX = 10_000;
-/** A node that has missed more deletions than this can bring a definition back. */
-export const DELETIONS_MAX = 10_000;
+export const TOTAL_BYTES_MAX: number = 128 * 1024 * 1024;
+export const DEFINITIONS_MAX = 250_000;
+/** A node that has missed more deletions than this can bring a definition back. One command can delete all definitions. */
+export const DELETIONS_MAX: number = DEFINITIONS_MAX;
+
+const SPACE = 0x20;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const SHORT_ESCAPES = '\b\t\n\f\r';
 
 const ADOPTED = 0;
 /** `changedMs` on a node that is in no cluster yet. The time of the adoption is that of its joining. */
@@ -43,7 +48,18 @@ export function compareEntries(a: Entry, b: Entry): number {
 }
 
 function sizeOf(name: string, text: string | null | undefined): number {
-  return typeof text === 'string' ? name.length + text.length : 0;
+  return typeof text === 'string' ? jsonBytesOf(name) + jsonBytesOf(text) : 0;
+}
+
+/** In UTF-8, without the quotes. */
+function jsonBytesOf(text: string): number {
+  let bytes = text.length;
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    if (code >= 0x80 || code === QUOTE || code === BACKSLASH) bytes++;
+    else if (code < SPACE) bytes += SHORT_ESCAPES.includes(text[i]) ? 1 : 5;
+  }
+  return bytes;
 }
 
 export class EntryTable {

@@ -15,8 +15,11 @@ const REPLY_MS_MAX = 2000;
 /** What is known of a member is checked again after this time. In a large cluster it is longer, by the time for each member. */
 const REFRESH_MS = 10_000;
 const REFRESH_MS_PER_MEMBER = 100;
-/** A batch ends with the entry that reaches this size. */
+/** A larger entry is a batch of its own. */
 const BATCH_BYTES: number = 128 * 1024;
+/** Both nodes walk their whole table for each batch. So a large table has larger batches, up to {@link LARGE_BATCH_BYTES}. */
+const BATCH_BYTES_PER_ENTRY = 32;
+const LARGE_BATCH_BYTES: number = 2 * 1024 * 1024;
 /** What an entry takes in a message beside its name and text. */
 const ENTRY_BYTES = 100;
 
@@ -196,10 +199,13 @@ export class Exchange {
   #batch(from: string, known: ReadonlySet<number>): DefinitionMessage {
     const missing = this.#entriesFrom(from).filter(({ id }) => !known.has(id));
     missing.sort((a, b) => (a.name < b.name ? -1 : 1));
+    const scaled = Math.min(BATCH_BYTES_PER_ENTRY * this.#table.liveCount, LARGE_BATCH_BYTES);
+    const bytesMax = Math.max(BATCH_BYTES, scaled);
     let count = 0;
-    for (let bytes = 0; count < missing.length && bytes < BATCH_BYTES; count++) {
+    for (let bytes = 0; count < missing.length; count++) {
       const { name, text } = missing[count];
       bytes += ENTRY_BYTES + name.length + (text?.length ?? 0);
+      if (count > 0 && bytes > bytesMax) break;
     }
     const next = missing.at(count)?.name ?? null;
     return { kind: 'entries', from, entries: missing.slice(0, count), next };
