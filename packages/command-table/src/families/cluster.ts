@@ -439,6 +439,7 @@ export const CLUSTER = [
             token('reset', 'RESET'),
             token('store', 'STORE'),
             token('found', 'FOUND'),
+            token('apart', 'APART'),
           ]),
           arg('directive', 'string', { flags: 'optional multiple' }),
         ],

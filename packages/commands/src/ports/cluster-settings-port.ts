@@ -18,8 +18,10 @@ export interface ClusterSettingsPort {
   readonly isStored: boolean;
   /** Why {@link set} must not be called now, or null. */
   readonly refusal: string | null;
-  /** Has the cluster store its users, functions and settings. The first settings are this node's values of these directives. */
+  /** Has the cluster store its users, functions and settings. It takes this node's values of these directives, unless it has others. */
   begin(names: readonly string[]): string | null;
+  /** The founders' flags for these directives differ, so each node keeps its own. With `user`, the founding stores nothing. */
+  keepApart?(names: readonly string[]): string | null;
   /** CONFIG SET at this node. The cluster stores the shared directives, and `requirepass`. */
   set(
     pairs: readonly (readonly [name: string, value: string])[],

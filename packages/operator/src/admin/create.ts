@@ -56,7 +56,8 @@ export function* create(
   const modeSteps = (now: readonly LiveNode[]): Stages =>
     singleShard ? stepsToMode(now, true) : [];
   const isFormed = ownersOf(nodes).length > 0;
-  const storingSteps = (now: readonly LiveNode[]): Stages => (isFormed ? [] : foundingSteps(now));
+  const storingSteps = (now: readonly LiveNode[]): Stages =>
+    isFormed ? [] : foundingSteps(cluster, now);
   const later: Step = { kind: 'wait', text: 'Turn durable writes on', detail: 'no node has slots' };
   return {
     stages: [

@@ -10,9 +10,10 @@ import {
   type Run,
 } from '@slotmesh/slot-migration/internal';
 import { refuse } from './errors.ts';
+import { storeCommonFlags } from './founding-flags.ts';
 import { requireJoined } from './no-cluster.ts';
 import { listOf } from './node-names.ts';
-import { type Operation, type Stages, type Step, send } from './steps.ts';
+import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
 import {
   groupBy,
   isLive,
@@ -122,7 +123,7 @@ function* stepsToStore(cluster: ClusterAccess, live: readonly LiveNode[]): Clust
 }
 
 /** For `create`. Nodes that have a preset and the same users found a cluster that stores them. */
-export function foundingSteps(nodes: readonly LiveNode[]): Stages {
+export function foundingSteps(cluster: ClusterAccess, nodes: readonly LiveNode[]): Stages {
   const isFit = nodes.every((node) => presetOf(node) !== null && canStore(node));
   // Nodes with `--join` do this by themselves.
   if (
@@ -132,15 +133,19 @@ export function foundingSteps(nodes: readonly LiveNode[]): Stages {
   )
     return [];
   if (nodes.some(storesSettings)) return [awaitSpread(nodes)];
-  return [
-    [
-      send('Store the users, the functions and the settings', nodes[0], [
-        'CLUSTER',
-        'SETTINGS',
-        'FOUND',
-      ]),
-    ],
-  ];
+  const founders = nodes.map(({ report }) => report.address);
+  const step: Step = {
+    kind: 'work',
+    text: 'Store the users, the functions and the settings',
+    *run() {
+      const command = ['CLUSTER', 'SETTINGS', 'FOUND'];
+      const [reply] = yield* cluster.send([callTo(nodes[0], command)]);
+      const error = errorOf(reply, nodes[0].name, command);
+      if (error !== null) throw error;
+      yield* storeCommonFlags(cluster, founders);
+    },
+  };
+  return [[step]];
 }
 
 /** The names of the users that are not the same on all nodes. */

@@ -17,6 +17,7 @@ import {
   type Shape,
 } from '../admin/cluster-record.ts';
 import { create } from '../admin/create.ts';
+import { keepConflictingUsers, storeCommonFlags } from '../admin/founding-flags.ts';
 import { planOf } from '../admin/steps.ts';
 import type { AdminTask } from '../admin/task.ts';
 import { type Census, type Contact, type Hello, type Seed, sharesList } from './census.ts';
@@ -121,6 +122,8 @@ export function* found(
     }
   }
 
+  const founders = nodes.map(({ address }) => address);
+  yield* keepConflictingUsers(run.cluster, founders);
   // A node takes the offer only if it is as the census has seen it.
   yield* orderAll((node) => automationOrder('OFFER', formatRecord(record), node.id, node.record));
   const { start } = planOf(
@@ -129,5 +132,6 @@ export function* found(
     onStep,
   );
   if (start !== null) yield* start();
+  yield* storeCommonFlags(run.cluster, founders);
   yield* orderAll(() => automationOrder('SET', formatRecord({ ...record, version: 1 })));
 }

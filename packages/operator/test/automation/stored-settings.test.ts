@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { setupNotes } from '../../src/health/setup-notes.ts';
 import { Folder } from '../admin/folder.ts';
 import { Site } from '../admin/site.ts';
-import { awaitReady, joined, primaries, range, until, wipe } from './joined.ts';
+import { awaitReady, flags, joined, machines, primaries, range, until, wipe } from './joined.ts';
 import { launch, protectedStore, replace, restart } from './protected.ts';
 import { serverOf } from './store.ts';
 
@@ -213,6 +213,76 @@ it('a cluster that `create` forms of nodes with a preset and a secret stores its
   site.servers.advance(100);
   site.operate({ name: 'create', replicas: 2 }, { seeds: ALL.map((node) => site.address(node)) });
   expect(values(site, 'slotmesh-aof-history-seconds')).toEqual(thrice('86400'));
+});
+
+describe.each(['--join', 'create'])('the flags of the founders, with %s', (way) => {
+  const STORE = { 'slotmesh-preset': 'store', 'slotmesh-secret-file': 'secret' };
+  const HISTORY = 'slotmesh-aof-history-seconds';
+
+  function founded(own: Record<string, string>[], users: string[] = []) {
+    const site = machines(3, way === 'create' ? STORE : flags(1, 2, STORE));
+    for (const node of ALL) site.servers.nodes[node].configure(own[node]);
+    for (const [node, line] of users.entries())
+      site.servers.nodes[node].disk.files.set('/users.acl', new TextEncoder().encode(line));
+    launch(site, ...ALL);
+    site.servers.advance(100);
+    const seeds = ALL.map((node) => site.address(node));
+    if (way === 'create') site.operate({ name: 'create', replicas: 2 }, { seeds });
+    else awaitReady(site, ...ALL);
+    site.servers.advance(3000);
+    return site;
+  }
+
+  function startAgain(site: Site, node: number, directives = {}) {
+    site.kill(node);
+    site.servers.nodes[node].configure(directives);
+    launch(site, node);
+    site.servers.advance(10_000);
+  }
+
+  it.each(ALL)('stay with their nodes if they differ, whichever is node %i', (odd) => {
+    const of = (mine: string, others: string) => ALL.map((node) => (node === odd ? mine : others));
+    const own = { appendfsync: 'everysec', [HISTORY]: '0', 'maxmemory-policy': 'noeviction' };
+    const site = founded(
+      ALL.map((node) => ({
+        maxclients: `${100 + node}`,
+        ...(node === odd ? own : { 'maxmemory-policy': 'allkeys-lru' }),
+      })),
+    );
+    const expectOwn = () => {
+      expect(values(site, 'maxclients')).toEqual(['100', '101', '102']);
+      expect(values(site, 'appendfsync')).toEqual(of('everysec', 'always'));
+      expect(values(site, 'maxmemory-policy')).toEqual(of('noeviction', 'allkeys-lru'));
+      expect(values(site, HISTORY)).toEqual(of('0', '86400'));
+      expect(notes(site)).not.toContain('SETTINGS_DIFFER');
+    };
+    expectOwn();
+    for (const node of ALL) startAgain(site, node);
+    expectOwn();
+    startAgain(site, 1, { maxclients: '500' });
+    expect(values(site, 'maxclients')).toEqual(['100', '500', '102']);
+    set(site, 'maxclients', '900');
+    startAgain(site, 1);
+    expect(values(site, 'maxclients')).toEqual(thrice('900'));
+  });
+
+  it('are stored if they are alike', () => {
+    const site = founded(thrice({ [SLOWLOG]: '10', [HISTORY]: '60' }));
+    const admin = site.admin();
+    const { settings } = site.run(admin.settings(site.run(admin.nodes())));
+    expect(settings.map(({ name, origin, nodes }) => `${name} ${origin} ${nodes.length}`)).toEqual(
+      expect.arrayContaining([`${SLOWLOG} cluster-flag 3`, `${HISTORY} cluster-flag 3`]),
+    );
+    expect(values(site, HISTORY)).toEqual(thrice('60'));
+  });
+
+  it('keep their own rules for one user', () => {
+    const users = ALL.map((node) => `user default on nopass ~* &* +@all\nuser shop on >pw${node}`);
+    const site = founded(thrice({ aclfile: 'users.acl' }), users);
+    expect(accepts(site, 'shop', 'pw0')).toEqual([true, false, false]);
+    expect(accepts(site, 'shop', 'pw2')).toEqual([false, false, true]);
+    expect(notes(site)).toContain('SETTINGS_NOT_STORED');
+  });
 });
 
 it('a new store with an open bus keeps its history, and stores nothing else', () => {

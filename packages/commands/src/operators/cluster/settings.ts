@@ -33,6 +33,7 @@ export function clusterSettingsCommand(
   else if (isWord(args, 2, 'LIST') && count === 0) writeRows(settings.list(), reply);
   else if (isWord(args, 2, 'CHECK')) answer(settings.problemOf(names));
   else if (isWord(args, 2, 'STORE')) answer(settings.begin(names));
+  else if (isWord(args, 2, 'APART') && count > 0) answer(settings.keepApart?.(names) ?? null);
   else if (isWord(args, 2, 'RESET') && count > 0) answer(settings.reset(names));
   else if (isWord(args, 2, 'FOUND') && count === 0) {
     definitions?.founding?.();

@@ -18,6 +18,7 @@ const NOT_STORED = "This cluster does not store its settings: run 'slotmesh conf
 const SECRET = /^(requirepass|masterauth|.*-pass|.*-token)$/;
 /** The cluster keeps this as a user. */
 const PASSWORD = 'requirepass';
+const USER = 'user';
 
 export interface ClusterSettingsParts {
   readonly config: Config;
@@ -30,6 +31,8 @@ export interface ClusterSettingsParts {
 }
 
 export class ClusterSettings implements ClusterSettingsPort {
+  /** The founders of the next cluster give one user different rules. */
+  hasConflictingUsers = false;
   readonly #parts: ClusterSettingsParts;
   /** The values that flags, files and defaults have given at the start. */
   readonly #atStart: ReadonlyMap<string, string>;
@@ -49,16 +52,28 @@ export class ClusterSettings implements ClusterSettingsPort {
   }
 
   begin(names: readonly string[]): string | null {
-    if (this.isStored) return null;
     const { config } = this.#parts;
-    const refusal = problemOf(names) ?? this.#parts.begin();
+    const refusal = problemOf(names) ?? (this.isStored ? null : this.#parts.begin());
     if (refusal !== null) return refusal;
     for (const directive of sharedAmong(names)) {
+      if (this.#storedOf(directive.name) !== null) continue;
       const value = config.textOf(directive);
       const origin = value === this.#atStart.get(directive.name) ? 'flag' : 'command';
       this.record(directive.name, value, origin);
     }
     return null;
+  }
+
+  /** An entry without a text says that each node keeps its own flag. Every release skips such an entry. */
+  keepApart(names: readonly string[]): string | null {
+    if (names.join() === USER) {
+      this.hasConflictingUsers = true;
+      return null;
+    }
+    const synced = this.#parts.synced();
+    if (synced === null) return NOT_STORED;
+    const unknown = sharedAmong(names).filter(({ name }) => !synced.knows(name));
+    return problemOf(names) ?? synced.record(new Map(unknown.map(({ name }) => [name, null])));
   }
 
   set(pairs: readonly (readonly [string, string])[], isLocal: boolean): ConfigSetOutcome {
@@ -129,10 +144,16 @@ export class ClusterSettings implements ClusterSettingsPort {
   get differing(): string[] {
     const { config } = this.#parts;
     return DIRECTIVES.filter(isShared)
-      .filter(
-        (one) => config.textOf(one) !== (this.#storedOf(one.name)?.value ?? config.defaultOf(one)),
-      )
+      .filter((one) => config.textOf(one) !== this.#wantedOf(one))
       .map(({ name }) => name);
+  }
+
+  /** A node's own flag counts as a difference, unless the founding has left the directive to each node. */
+  #wantedOf(directive: Directive): string | undefined {
+    const { config, synced } = this.#parts;
+    return synced()?.knows(directive.name)
+      ? this.#afterRestart(directive)
+      : config.defaultOf(directive);
   }
 
   #afterRestart(directive: Directive): string | undefined {
@@ -142,8 +163,10 @@ export class ClusterSettings implements ClusterSettingsPort {
   }
 
   #storedOf(name: string): StoredSetting | null {
-    const text = this.#parts.synced()?.table.get(name)?.text;
-    return typeof text === 'string' ? parseSetting(text) : null;
+    const { synced, store } = this.#parts;
+    const text = synced()?.table.get(name)?.text;
+    const setting = typeof text === 'string' ? parseSetting(text) : null;
+    return store.yieldsToFlag(name, setting) ? null : setting;
   }
 }
 

@@ -21,9 +21,13 @@ export function sharedValues(config: Config, isGivenOnly: boolean): Declared {
   );
 }
 
+/** An entry without a text stays: the founding has left that directive to each node. */
 export function settingEdits(changes: readonly FlagChange[], atMs: number): Edits {
   return new Map(
-    changes.map(({ name, value }) => [name, () => formatSetting({ value, origin: 'flag', atMs })]),
+    changes.map(({ name, value }): [string, Edit] => [
+      name,
+      (text) => (text === null ? null : formatSetting({ value, origin: 'flag', atMs })),
+    ]),
   );
 }
 

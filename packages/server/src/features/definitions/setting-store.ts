@@ -4,6 +4,7 @@
 import type { DefinitionStore } from '@slotmesh/commands';
 import type { Config } from '../../config/config.ts';
 import { findDirective } from '../../config/table/index.ts';
+import type { DirectiveName } from '../../config/table/names.ts';
 import { isShared } from '../../config/table/shared.ts';
 
 /** The text of an entry. */
@@ -57,11 +58,17 @@ export class SettingStore implements DefinitionStore {
     return refusals;
   }
 
+  /** A preset only changes defaults, also if another node has stored one of them. */
+  yieldsToFlag(name: string, setting: StoredSetting | null): boolean {
+    return setting?.origin === 'preset' && this.#config.isGiven(name as DirectiveName);
+  }
+
   #set(name: string, setting: StoredSetting | null): string | null {
     const directive = findDirective(name);
     if (setting === null || directive === undefined || !isShared(directive)) {
       return 'This release does not share that setting';
     }
+    if (this.yieldsToFlag(name, setting)) return null;
     const outcome = this.#config.set([[name, setting.value ?? this.#config.defaultOf(directive)]]);
     return outcome.kind === 'failed' ? outcome.reason : null;
   }
