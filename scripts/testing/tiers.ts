@@ -72,7 +72,7 @@ const LONG = [
   'apps/slotmesh/test/embedded/shared-processes.test.ts',
   'packages/io/test/lock-proofs.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
-  'apps/slotmesh/test/presets/settings.test.ts',
+  'apps/slotmesh/test/presets/{deleted-dir,settings}.test.ts',
   'scripts/test/one-file.test.ts',
   'apps/slotmesh/test/deploy/{alerts,chart,systemd}.test.ts',
   'apps/proxy/test/{added-commands,all-nodes,program,real-nodes,workers}.test.ts',

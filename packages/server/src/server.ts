@@ -268,6 +268,7 @@ export class Server implements ServerParts {
     this.replication.attach(this.processor);
     this.#shutdown = new Shutdown({
       ...runtime,
+      files: host.files,
       processor: this.processor,
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
@@ -479,6 +480,8 @@ export class Server implements ServerParts {
       return;
     }
     this.#awaitingStop.push(done);
+    // A successor can take over only if this node can save nodes.conf.
+    this.#shutdown.remakeFolder(request);
     const report = (hasEnded: boolean): void => {
       for (const one of this.#awaitingStop.splice(0)) one(hasEnded);
     };

@@ -7,7 +7,8 @@ import type { Config } from './config/config.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { Persistence } from './persistence/persistence.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
-import type { HostTime, Log } from './runtime/host.ts';
+import { fileFailureText } from './runtime/error-text.ts';
+import type { HostFiles, HostTime, Log } from './runtime/host.ts';
 
 /** Between two looks at the replicas. */
 const POLL_MS = 20;
@@ -27,6 +28,7 @@ export function shutdownRequest(words: readonly string[]): ShutdownRequest {
 
 export interface ShutdownParts {
   readonly time: HostTime;
+  readonly files: HostFiles;
   readonly config: Config;
   readonly log: Log;
   readonly processor: CommandProcessor;
@@ -49,6 +51,19 @@ export class Shutdown {
   /** Whether the data are to be saved before the server ends. */
   saves({ save }: ShutdownRequest): boolean {
     return save === 'save' || (save === 'default' && this.#parts.persistence.savesAtEnd);
+  }
+
+  /** Tests often remove `dir` before they stop their server. A server that has files makes the folder again, and writes them anew. */
+  remakeFolder(request: ShutdownRequest): void {
+    const { files, config, log, appendOnly } = this.#parts;
+    if (!this.saves(request) && !appendOnly.isOn && !config.isOn('cluster-enabled')) return;
+    const dir = config.text('dir');
+    try {
+      if (files.folders?.remake?.(dir))
+        log.warning(`${dir} was gone. The server has created it again, to save its files there.`);
+    } catch (error) {
+      log.warning(`${dir} is gone, and cannot be created again: ${fileFailureText(error)}`);
+    }
   }
 
   /** How long the server will wait for its replicas at most; undefined while it does not wait. */
@@ -142,6 +157,7 @@ export class Shutdown {
 
   #save(request: ShutdownRequest, done: (mayEnd: boolean) => void): void {
     const { persistence, log, replication } = this.#parts;
+    this.remakeFolder(request);
     // The offset in the file must be the last one that replicas hear of, so that they can continue from it.
     replication.pause(true);
     persistence.isFinishing = true;

@@ -119,7 +119,17 @@ export class GuestNode {
         this.server.stop({ save: 'default', now: false, force: false }, resolve);
       }));
     await this.#release();
+    if (isSaved && this.#hasFolder) this.#markAgain();
     return isSaved;
+  }
+
+  /** The folder may have been deleted and made again. */
+  #markAgain(): void {
+    try {
+      markEmbeddedFolder(this.server.config.text('dir'));
+    } catch {
+      // The data are saved, and `open` finds them without the mark.
+    }
   }
 
   async #release(): Promise<void> {

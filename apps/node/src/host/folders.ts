@@ -42,6 +42,20 @@ export class NodeFolders implements HostFolders {
     }
   }
 
+  /** @internal */
+  remake(folder: string): boolean {
+    if (fs.existsSync(folder)) return false;
+    try {
+      fs.mkdirSync(dirname(folder), { recursive: true });
+      // The former rights are unknown, and the data may be secret.
+      fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+      inheritOwner(folder);
+      return true;
+    } catch (error) {
+      throw new FileError('open', folder, error);
+    }
+  }
+
   create(folder: string, done: FileDone): void {
     // An existing folder is synced too: the process that created it may have been killed before its sync.
     attempt(

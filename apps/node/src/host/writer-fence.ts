@@ -56,6 +56,7 @@ export class WriterFence {
     return {
       list: (folder) => folders.list(folder),
       space: (folder) => folders.space?.(folder) ?? null,
+      remake: (folder) => folders.remake?.(folder) ?? false,
       create: (folder, done) => folders.create(folder, done),
       move: (from, to, done) => this.#passes(done) && folders.move(from, to, done),
       remove: (path, done) => this.#passes(done) && folders.remove(path, done),

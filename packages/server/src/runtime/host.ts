@@ -220,6 +220,8 @@ export interface HostFolders {
   list(folder: string): readonly FolderEntry[] | null;
   /** Of the disk that has this folder. Blocks. Null or missing if that is unknown. @internal */
   space?(folder: string): { readonly totalBytes: number; readonly freeBytes: number } | null;
+  /** Creates a folder and its parents, and returns whether it was missing. Blocks. Throws a {@link FileFailure}. @internal */
+  remake?(folder: string): boolean;
   /** Creates a folder in an existing one, durably. The folder may exist already. */
   create(folder: string, done: FileDone): void;
   /** Renames a file, durably. Replaces a file that has the new name. After a failure the file may have either name. */

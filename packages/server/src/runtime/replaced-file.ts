@@ -71,7 +71,10 @@ export class ReplacedFile {
     this.#retry?.cancel();
     this.#closed = done;
     if (saves) this.position++;
-    if (!this.#isWriting) this.#continue();
+    if (this.#isWriting) return;
+    // The cause of an earlier failure may be over, as when the folder has been created again.
+    if (saves) this.#write();
+    else this.#continue();
   }
 
   #write(): void {

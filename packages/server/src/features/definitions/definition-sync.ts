@@ -74,6 +74,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   #compareUntilMs: number = Number.POSITIVE_INFINITY;
   #isAwake = false;
   #isClosed = false;
+  #deleted: readonly SyncedKind[] = [];
 
   constructor(parts: DefinitionSyncParts) {
     const { host, log, server, barrier } = parts;
@@ -120,13 +121,24 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     this.#compareUntilMs = this.#parts.host.time.monotonicMs() + COMPARE_MS_MAX;
   }
 
+  /** A clean stop writes the files again that have been deleted. */
+  stop(isClean: boolean): void {
+    if (!isClean) return;
+    this.#deleted = [...this.#synced]
+      .filter(([kind, { table }]) => table.revision > 0 && this.#isDeleted(this.#pathOf(kind)))
+      .map(([kind]) => kind);
+    const stored = this.#stored;
+    const hasFlags = stored.isOn || stored.keepsHistoryAlone;
+    if (hasFlags && this.#isDeleted(`${this.#tablePath}.flags`)) stored.save();
+  }
+
   close(done: () => void): void {
     this.#isClosed = true;
     let open = this.#files.size + 1;
     const closed = (): void => {
       if (--open === 0) done();
     };
-    for (const file of this.#files.values()) file.close(false, closed);
+    for (const [kind, file] of this.#files) file.close(this.#deleted.includes(kind), closed);
     closed();
   }
 
@@ -174,16 +186,16 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
 
   // ---- a cluster that stores them ----------------------------------------------------------------------------------
 
-  /** This node takes part in a founding. */
+  /** This node takes part in a founding. Its flags are stored later, if all founders have them alike. */
   founding(): void {
     const config = this.#config;
     const preset = config.text('slotmesh-preset');
     if (preset === 'none' || this.#stored.isOn) return;
-    const given = [...this.#stored.declared.settings].filter(([, value]) => value !== null);
-    if (this.isStorable) this.settings.begin(given.map(([name]) => name));
+    if (this.isStorable && !this.settings.hasConflictingUsers) this.#beginStoring();
     if (preset !== 'store') return;
     if (!this.#stored.isOn) this.#stored.setMark('history');
-    for (const [name, value] of this.#keepHistory()) this.settings.record(name, value, 'preset');
+    this.#keepHistory();
+    for (const [name, value] of STORE_HISTORY) this.settings.record(name, value, 'preset');
   }
 
   /** A directive that keeps users or functions apart rules the storing out. */
@@ -193,12 +205,10 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     return isWanted && this.#parts.server.security.isBusProtected;
   }
 
-  /** Returns what it has set: nothing that the operator has given. */
-  #keepHistory(): typeof STORE_HISTORY {
-    const pairs = STORE_HISTORY.filter(([name]) => !this.#config.isGiven(name));
-    this.#config.set(pairs);
+  /** Sets nothing that the operator has given. */
+  #keepHistory(): void {
+    this.#config.set(STORE_HISTORY.filter(([name]) => !this.#config.isGiven(name)));
     this.#parts.server.processor.readSettings();
-    return pairs;
   }
 
   #beginStoring(): string | null {
@@ -257,6 +267,14 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
       return files.read(path);
     } catch (error) {
       throw new StartError(`Can't read ${path}: ${fileFailureText(error)}`);
+    }
+  }
+
+  #isDeleted(path: string): boolean {
+    try {
+      return this.#parts.host.files.read(path) === null;
+    } catch {
+      return false;
     }
   }
 

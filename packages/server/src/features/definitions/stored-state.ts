@@ -88,6 +88,10 @@ export class StoredState {
     this.#flags.save();
   }
 
+  save(): void {
+    this.#flags.save();
+  }
+
   /** Null ends it. Returns why that cannot be saved, or null. */
   setMark(mark: SavedFlags['mark']): string | null {
     if (mark === this.#flags.mark) return null;

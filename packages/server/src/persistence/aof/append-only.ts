@@ -503,7 +503,7 @@ export class AppendOnly implements AppendOnlyPort {
     );
   }
 
-  /** Tests often remove all of `dir` before they stop their server. That keeps only a store running. */
+  /** If `dir` is gone and the shutdown could not create it again, only a store keeps running. */
   #canReplaceDeleted(): boolean {
     const { host, config, log } = this.#parts;
     if (this.#folder === null || !this.#watch.findsDeletedNow(this.#folder)) return false;
