@@ -24,6 +24,9 @@ import { startProxy } from './support/proxied-cluster.ts';
 const RIGHTS =
   '+get +del +mget +eval +eval_ro +evalsha +multi +exec +watch +select +@blocking +wait +llen +lpop';
 
+/** The second primary owns it. */
+const SLOT_OF_D = 11_298;
+
 /** What puts a server into each state, and what ends the state. */
 const STATES = {
   'a full store': ['CONFIG SET maxmemory 1', 'CONFIG SET maxmemory 0'],
@@ -150,6 +153,29 @@ function testNodes(kind: ServerKind): void {
     }
     expect(await lastReply(proxy.port, 'WAIT 1 0')).toBe(':1\r\n');
     expect(await lastReply(proxy.port, 'WAIT 2 50')).toBe(':1\r\n');
+  });
+
+  it('a user without EXISTS notices a watched key that was created at the target of a migration', async () => {
+    await enter('a user with few rights');
+    const [target, source] = primaries;
+    const [targetId, sourceId] = await Promise.all(
+      primaries.map((one) => one.call('CLUSTER', 'MYID')),
+    );
+    const client = await RawClient.open(proxy.port);
+    onTestFinished(() => client.close());
+    user = 'app';
+    await lastReply(proxy.port, 'SET {d}here 1');
+    for (const line of ['AUTH few word', 'WATCH {d}watched', 'MULTI', 'EXEC', 'WATCH {d}watched'])
+      await client.call(line);
+    await target.call('CLUSTER', 'SETSLOT', SLOT_OF_D, 'IMPORTING', String(sourceId));
+    await source.call('CLUSTER', 'SETSLOT', SLOT_OF_D, 'MIGRATING', String(targetId));
+    onTestFinished(async () => {
+      await lastReply(proxy.port, 'DEL {d}watched');
+      for (const one of primaries) await one.call('CLUSTER', 'SETSLOT', SLOT_OF_D, 'STABLE');
+    });
+    expect(await lastReply(proxy.port, 'SET {d}watched 1')).toBe('+OK\r\n');
+    for (const line of ['MULTI', 'GET {d}here']) await client.call(line);
+    expect(await client.call('EXEC')).toBe('*-1\r\n');
   });
 
   if (kind === redisServer) return;
