@@ -96,9 +96,10 @@ export class LinkReceipts {
     if (this.#state !== 'opening') this.#state = 'refused';
   }
 
-  /** The link writes a command of its own. */
-  writesOwn(): void {
+  /** The link writes a command of its own. Returns the ACK to write before it, or null. After OPEN, an ACK would miss the former receipts. */
+  writesOwn(): Uint8Array | null {
     this.#sent++;
+    return this.#dueAcknowledgement();
   }
 
   /** The link writes a request, which has this many commands. Returns the ACK to write before it, or null. */
@@ -125,8 +126,12 @@ export class LinkReceipts {
 
   /** The ACK that cannot wait for the next write, or null. To be called after the replies that have arrived together. */
   urgentAcknowledgement(): Uint8Array | null {
+    return this.#state === 'opening' ? null : this.#dueAcknowledgement();
+  }
+
+  #dueAcknowledgement(): Uint8Array | null {
     const behind = this.#answered - this.#acknowledged;
-    if (behind === 0 || this.ticket === null || this.#state === 'opening') return null;
+    if (behind === 0 || this.ticket === null) return null;
     const isDue = behind > UNACKNOWLEDGED_COUNT_MAX || this.#acknowledged < this.#urgentUpTo;
     return isDue ? encodeCommand(this.#acknowledge()) : null;
   }

@@ -229,11 +229,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   #number(entry: LinkEntry): void {
-    if (entry instanceof Uint8Array) {
-      this.#receipts.writesOwn();
-      return;
-    }
-    const acknowledgement = this.#receipts.writes(entry, this.#owesExec ? 2 : entry.replyCount);
+    const acknowledgement =
+      entry instanceof Uint8Array
+        ? this.#receipts.writesOwn()
+        : this.#receipts.writes(entry, this.#owesExec ? 2 : entry.replyCount);
     if (acknowledgement !== null) this.#output.append(acknowledgement, 0, acknowledgement.length);
   }
 
