@@ -1,10 +1,11 @@
-// Proxies and nodes of 0.6.0 know no receipts. Both kinds of proxy write while the nodes go through every mix of versions, and back.
+// A released proxy and a new one write while the nodes go through every mix of versions, and back. Release 0.6.0 knows no receipts, so
+// its clients may get errors. With 0.7.0 no client gets one, and subscribers miss nothing.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
-import { RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
+import { ask, RespConnection } from '../../../../scripts/testing/clients/resp-connection.ts';
 import { asText, TestClient } from '../../../../scripts/testing/clients/test-client.ts';
 import { eventually, until } from '../../../../scripts/testing/eventually.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
@@ -21,11 +22,18 @@ import {
 } from '../../../../scripts/testing/servers/server-process.ts';
 import { bin as newProxy, portOf } from '../../../proxy/test/support/program.ts';
 
-const RELEASE = 'eb3707d2';
+const RELEASES = [
+  { version: '0.6.0', commit: 'eb3707d2', hasReceipts: false },
+  { version: '0.7.0', commit: '3edefe63', hasReceipts: true },
+];
 const PATIENTLY = { timeoutMs: 120_000 };
 const PIPELINE = 3;
+const PUSH = "redis.call('PUBLISH', KEYS[1], ARGV[1]) return redis.call('RPUSH', KEYS[1], ARGV[1])";
 
-/** Appends numbers to a list through a proxy, a few at a time. It never sends a number twice. */
+/**
+ * Appends numbers to a list through a proxy, a few at a time. It never sends a number twice. With `publishes`, a script appends and
+ * publishes the first number of each pipeline.
+ */
 class Appender {
   readonly key: string;
   /** The length of the list that each acknowledged number got as its reply. */
@@ -34,15 +42,17 @@ class Appender {
   #isStopped = false;
   readonly #done: Promise<void>;
 
-  constructor(key: string, port: number) {
+  constructor(key: string, port: number, publishes: boolean) {
     this.key = key;
-    this.#done = this.#run(port);
+    this.#done = this.#run(port, publishes);
   }
 
-  async #run(port: number): Promise<void> {
+  async #run(port: number, publishes: boolean): Promise<void> {
     const connection = await RespConnection.open(port);
+    const nameFor = (value: string) =>
+      publishes && Number(value) % PIPELINE === 0 ? ['EVAL', PUSH, '1'] : ['RPUSH'];
     const append = (value: string) =>
-      connection.call('RPUSH', this.key, value).then(
+      connection.call(...nameFor(value), this.key, value).then(
         (length) => this.lengths.set(value, length),
         ({ message }) => this.errors.push(message),
       );
@@ -116,7 +126,21 @@ async function expectLease(primary: ServerProcess, areAllNew: boolean): Promise<
   else expect(await hasUsedLease()).toBe(false);
 }
 
-function testMixes(): void {
+/** The proxies take turns with the steps of one scan, which must end and find all keys. */
+async function expectScan(ports: readonly number[], keys: readonly string[]): Promise<void> {
+  const found = new Set<string>();
+  let cursor = '0';
+  for (let step = 0; step === 0 || cursor !== '0'; step++) {
+    expect(step).toBeLessThan(2 * keys.length);
+    const page = await ask(ports[step % ports.length], 'SCAN', cursor, 'COUNT', '3');
+    const [next, ...names] = page.split(',');
+    for (const name of names) found.add(name);
+    cursor = next;
+  }
+  expect([...found]).toEqual(expect.arrayContaining([...keys]));
+}
+
+function testMixes({ commit, hasReceipts }: (typeof RELEASES)[number]): void {
   const folder = useFolder();
   const fleet = new Fleet();
   const proxies: ChildProcess[] = [];
@@ -128,8 +152,8 @@ function testMixes(): void {
   });
 
   it('run no write twice, and lose none that was acknowledged', async () => {
-    const oldNode = [await buildReleasedServer(RELEASE, folder)];
-    const oldProxy = await buildReleasedProxy(RELEASE, folder);
+    const oldNode = [await buildReleasedServer(commit, folder)];
+    const oldProxy = await buildReleasedProxy(commit, folder);
     const kinds = [1, 2, 3].map(() => ({ ...slotmeshNode, args: oldNode as readonly string[] }));
     const servers = await fleet.start(kinds, ['--appendonly', 'yes']);
     await formCluster(servers.slice(0, 1));
@@ -138,29 +162,50 @@ function testMixes(): void {
     await servers[0].call('CLUSTER', 'SINGLE-SHARD', 'ON');
     await eventually('the order is taken', () => servers[0].call('CLUSTER', 'DURABLE', 'ON'));
     await primaryOfWhole(servers);
-    const subscribers: TestClient[] = [];
-    for (const [key, program] of Object.entries({ old: oldProxy, new: newProxy })) {
+    const ports: number[] = [];
+    for (const program of [oldProxy, newProxy]) {
       const cluster = servers.map(({ address }) => address).join();
       const args = [program, '--cluster', cluster, '--port', '0', '--retry-seconds', '120'];
       const proxy = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
       proxies.push(proxy);
-      const port = await portOf(proxy);
-      appenders.push(new Appender(key, port));
-      subscribers.push(await subscribeToAll(port));
+      ports.push(await portOf(proxy));
     }
+    const subscribers = await Promise.all(ports.map(subscribeToAll));
+    appenders.push(...['old', 'new'].map((key, i) => new Appender(key, ports[i], hasReceipts)));
+    const keys = Array.from({ length: 20 }, (_, i) => `key${i}`);
+    await servers[0].call('MSET', ...keys.flatMap((key) => [key, '1']));
     const moreWrites = () => Promise.all(appenders.map((one) => one.writesMore()));
 
-    /** Makes one node the primary and crashes it. It returns with the program `args`, and only `heir` may take its place. */
-    const replace = async (index: number, heir: number, args: readonly string[]): Promise<void> => {
+    /** Fails the primary. It returns with the program `args`, and only `heir` may take its place. */
+    const replace = async (
+      index: number,
+      heir: number,
+      args: readonly string[],
+      fault: 'crash' | 'freeze' | 'hand-over' = 'crash',
+    ): Promise<void> => {
       const victim = servers[index];
       expect(await primaryOfWhole(servers)).toBe(victim);
-      await expectMessages(servers, victim, subscribers);
-      const areAllNew = kinds.every((kind) => kind.args !== oldNode);
-      if (kinds[index].args !== oldNode) await expectLease(victim, areAllNew);
+      if (hasReceipts) await expectScan(index % 2 === 0 ? ports : [...ports].reverse(), keys);
+      else {
+        await expectMessages(servers, victim, subscribers);
+        const areAllNew = kinds.every((kind) => kind.args !== oldNode);
+        if (kinds[index].args !== oldNode) await expectLease(victim, areAllNew);
+      }
       for (const [i, one] of servers.entries())
         await one.call('CONFIG', 'SET', 'cluster-replica-no-failover', i === heir ? 'no' : 'yes');
       await moreWrites();
-      await victim.kill();
+      if (hasReceipts && fault !== 'crash') {
+        if (fault === 'freeze') victim.pause();
+        else await servers[heir].call('CLUSTER', 'FAILOVER');
+        const leads = async () =>
+          (await servers[heir].text('INFO', 'slotmesh')).includes('durable_role:leader');
+        await until('the heir leads', leads, PATIENTLY);
+        await moreWrites();
+        // A frozen node finds writes in its sockets, which the proxies have sent to the heir since.
+        victim.resume();
+        await primaryOfWhole(servers);
+      }
+      await victim.kill(fault === 'hand-over' && hasReceipts ? 'SIGTERM' : 'SIGKILL');
       await moreWrites();
       kinds[index].args = args;
       await victim.start();
@@ -168,9 +213,9 @@ function testMixes(): void {
     const newNode = slotmeshNode.args;
     // An old primary is followed by an old one, an old by a new, a new by an old, and an old by a new again.
     await replace(0, 1, newNode);
-    await replace(1, 0, newNode);
-    await replace(0, 2, newNode);
-    await replace(2, 0, newNode);
+    await replace(1, 0, newNode, 'freeze');
+    await replace(0, 2, newNode, 'freeze');
+    await replace(2, 0, newNode, 'hand-over');
     // All nodes are new, so the new proxy has no excuse for an error.
     await primaryOfWhole(servers);
     await moreWrites();
@@ -188,15 +233,29 @@ function testMixes(): void {
       const places = stored.map((value, i) => [value, i + 1] as const);
       expect(places.filter(([value]) => lengths.has(value))).toEqual([...lengths]);
     }
-    for (const error of [...errorsOfMixes, ...appenders[1].errors])
-      expect(error).toMatch(/may have been executed|^TRYAGAIN/);
+    const errors = [...errorsOfMixes, ...appenders[1].errors];
+    for (const error of errors) expect(error).toMatch(/may have been executed|^TRYAGAIN/);
+    if (!hasReceipts) return;
+    expect([...errors, ...appenders[0].errors]).toEqual([]);
+    await primary.call('PUBLISH', 'last', 'message');
+    const published = appenders.map(({ lengths }) =>
+      [...lengths.keys()].filter((value) => Number(value) % PIPELINE === 0),
+    );
+    for (const subscriber of subscribers) {
+      const messages = (await subscriber.take(published.flat().length + 1)) as Uint8Array[][];
+      const textsOf = (channel: string) =>
+        messages.filter((one) => asText(one[2]) === channel).map((one) => asText(one[3]));
+      expect(['old', 'new', 'last'].map(textsOf)).toEqual([...published, ['message']]);
+    }
   }, 600_000);
 }
 
-describeIfInstalled(
-  `the commit ${RELEASE}`,
-  hasRelease(RELEASE),
-  'proxies and nodes of 0.6.0 beside new ones',
-  testMixes,
-  'by a clone with the whole history',
-);
+for (const release of RELEASES) {
+  describeIfInstalled(
+    `the commit ${release.commit}`,
+    hasRelease(release.commit),
+    `proxies and nodes of ${release.version} beside new ones`,
+    () => testMixes(release),
+    'by a clone with the whole history',
+  );
+}
