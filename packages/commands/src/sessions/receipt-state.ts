@@ -1,7 +1,6 @@
 // What a node keeps for one connection of a proxy that has asked for receipts. services/receipts/receipts.ts changes it.
 
 import { NumberedBytes } from '../bytes/numbered-bytes.ts';
-import type { Session } from './session.ts';
 
 export class ReceiptState {
   /** The link's id, a character per byte. Empty if the link has no receipts. */
@@ -54,7 +53,7 @@ export class ProxyShare {
   readonly name: string;
   readonly links: Set<ReceiptState> = new Set();
   /** The links that wait, in the order of their turns. */
-  readonly queue: Map<ReceiptState, Session> = new Map();
+  readonly queue: Set<ReceiptState> = new Set();
   /** What the proxy has not acknowledged, and whether that is past the bound. */
   bytes = 0;
   isFull = false;

@@ -33,9 +33,12 @@ export class Backpressure {
   readonly #shares = new Map<string, ProxyShare>();
   /** The shares that are past their bound, or have a waiting link. */
   readonly #watched = new Set<ProxyShare>();
+  /** The connections of links, by id. */
+  readonly #sessions: ReadonlyMap<string, Session>;
 
-  constructor(parts: { readonly waiting: WaitingClients }) {
+  constructor(parts: { readonly waiting: WaitingClients }, sessions: ReadonlyMap<string, Session>) {
     this.#parts = parts;
+    this.#sessions = sessions;
   }
 
   get needsTicks(): boolean {
@@ -89,12 +92,12 @@ export class Backpressure {
   }
 
   /** Whether the link's next command has to wait. Waiting links take turns, so that a long pipeline does not starve the others. */
-  holds(session: Session, state: ReceiptState): boolean {
+  holds(state: ReceiptState): boolean {
     const { share } = state;
     if (share === null || state.isFenced) state.isWaiting = false;
-    else state.isWaiting = share.isFull || (share.queue.has(state) && firstOf(share) !== session);
+    else state.isWaiting = share.isFull || (share.queue.has(state) && firstOf(share) !== state);
     if (share === null) return false;
-    if (state.isWaiting) share.queue.set(state, session);
+    if (state.isWaiting) share.queue.add(state);
     else if (share.queue.delete(state)) this.#resumeFirst(share);
     return state.isWaiting;
   }
@@ -113,7 +116,7 @@ export class Backpressure {
 
   /** Whether the first kept command of the link may run now. The caller then removes it. */
   releases(session: Session, state: ReceiptState): boolean {
-    if (this.holds(session, state)) return false;
+    if (this.holds(state)) return false;
     if (session.kept.length > 1) state.keptBytes -= weightOf(session.kept[1]);
     return true;
   }
@@ -127,7 +130,8 @@ export class Backpressure {
         share.isStuck = true;
         this.#parts.waiting.awaitedKeys.resumePostponed();
       }
-      for (const [state, { kept }] of share.queue) {
+      for (const state of share.queue) {
+        const kept = this.#sessions.get(state.id)?.kept ?? [];
         for (let i = kept.length - 1; kept[i]?.waitsSinceUs === null; i--)
           kept[i].waitsSinceUs = nowUs;
         if (nowUs - (kept[0]?.waitsSinceUs ?? nowUs) < WAIT_US_MAX) continue;
@@ -138,10 +142,8 @@ export class Backpressure {
   }
 
   #endWait(state: ReceiptState, share: ProxyShare): void {
-    const session = share.queue.get(state);
-    if (session === undefined) return;
-    share.queue.delete(state);
-    this.#resume(session);
+    if (!share.queue.delete(state)) return;
+    this.#resume(state);
     this.#resumeFirst(share);
   }
 
@@ -150,14 +152,15 @@ export class Backpressure {
     if (first !== undefined) this.#resume(first);
   }
 
-  #resume(session: Session): void {
-    if (session.closed) return;
+  #resume({ id }: ReceiptState): void {
+    const session = this.#sessions.get(id);
+    if (session === undefined || session.closed) return;
     if (session.transport.resume === undefined) this.#parts.waiting.unresumed.push(session);
     else session.transport.resume();
   }
 }
 
-function firstOf({ queue }: ProxyShare): Session | undefined {
+function firstOf({ queue }: ProxyShare): ReceiptState | undefined {
   return queue.values().next().value;
 }
 

@@ -84,7 +84,7 @@ export class Receipts {
   constructor(parts: ReceiptsParts) {
     this.#parts = parts;
     this.table = new ReceiptTable(() => tableBytesMax(parts.settings.memory.maxMemoryBytes));
-    this.backpressure = new Backpressure(parts);
+    this.backpressure = new Backpressure(parts, this.#sessions);
     this.recorder = new ReplyRecorder(parts, this.table, this.backpressure, this.#note);
   }
 
