@@ -105,6 +105,20 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     seedsMean: 3,
   },
   {
+    name: 'key-events-without-numbers',
+    breaks: 'A subscriber that resumes does not get the key events that it has missed.',
+    edits: [
+      {
+        file: MESSAGES,
+        find: 'if (this.numbersEvents && (',
+        replace: 'if (text.length < 0 && this.numbersEvents && (',
+      },
+    ],
+    options: { ...brokenLinks(), directives: { 'notify-keyspace-events': 'E$' } },
+    foundBy: ['S10'],
+    seedsMean: 3,
+  },
+  {
     name: 'resumption-repeats-a-message',
     breaks: 'A subscriber resumes one message too early.',
     edits: [

@@ -116,6 +116,7 @@ export function forRecommended(
       'slotmesh-memory-limit': '512mb',
       requirepass: 'the-password',
       ...(hasLease && READ_LEASE),
+      ...(voters === 1 && draw('key events').chance(0.3) && { 'notify-keyspace-events': 'E$xe' }),
       ...(voters > 1 && { 'slotmesh-shards': `${voters}` }),
       ...(fill === 'memory' && { maxmemory: `${FULL_MEMORY_BYTES}` }),
       // With any delay, a replica keeps a small snapshot in a file, as it does a large one.

@@ -112,6 +112,7 @@ export class OneServerClients {
 
   /** For S3: whether a node has a write of these clients that another node lacks. */
   isAhead(node: SimulatedNode, other: SimulatedNode): boolean {
+    if (this.#messages.some(({ events }) => events.isAhead(node, other))) return true;
     return [...this.#exchanges.keys()].some((exchange) => {
       const [own, theirs] = [node, other].map((one) => exchange.writesIn(exchange.stateAt(one)));
       return [...own].some((write) => !theirs.includes(write));

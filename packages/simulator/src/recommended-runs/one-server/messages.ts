@@ -11,6 +11,7 @@ import type { Story } from '../../story.ts';
 import type { Observer, SimNode } from '../../world/contract.ts';
 import { tagOf } from '../../world/keys.ts';
 import type { Scene } from '../scene.ts';
+import { KeyEvents } from './key-events.ts';
 import { logIn } from './log-in.ts';
 import { type Outages, RETRY_MS } from './outages.ts';
 
@@ -28,6 +29,7 @@ interface Subscription {
 }
 
 export class Messages implements Observer {
+  readonly events: KeyEvents;
   readonly #scene: Scene;
   readonly #outages: Outages;
   readonly #slot: number;
@@ -53,6 +55,7 @@ export class Messages implements Observer {
     this.#scene = scene;
     this.#outages = outages;
     this.#slot = slot;
+    this.events = new KeyEvents(scene, outages, slot);
     this.#channel = `numbers{${tagOf(slot)}}`;
     this.#prefix = scene.world.options.singleShard ? '' : 'S';
   }
@@ -83,7 +86,8 @@ export class Messages implements Observer {
     if (!this.#publisher?.isOpen) this.#publisher = logIn(world, this.#outages, this.#slot);
     const sentMs = world.nowMs;
     const number = this.#sentMs.push(sentMs) - 1;
-    const words = [`${this.#prefix}PUBLISH`, this.#channel, `${number}`];
+    const published = [`${this.#prefix}PUBLISH`, this.#channel, `${number}`];
+    const words = this.events.commandFor(number) ?? published;
     world.exchanged(null, 'sent', () => words.join(' '));
     this.#openCount++;
     this.#publisher.send([words], (replies) => {
@@ -106,6 +110,7 @@ export class Messages implements Observer {
       return this.#subscription && this.#gapOf(this.#subscription, this.#sentMs.length);
     };
     yield { rule: 'S10', withinMs: RETRY_MS, ask };
+    this.events.judge();
     for (const one of [
       ...this.#ended.splice(0),
       ...(this.#subscription ? [this.#subscription] : []),
@@ -149,7 +154,7 @@ export class Messages implements Observer {
       completeMs: sentMs,
     };
     line.send([['HELLO', '3']]);
-    line.write([[`${this.#prefix}SUBSCRIBE`, this.#channel]]);
+    line.write([[`${this.#prefix}SUBSCRIBE`, this.#channel, ...this.events.channels]]);
     return subscription;
   }
 
@@ -159,7 +164,8 @@ export class Messages implements Observer {
     if (kind.endsWith('unsubscribe')) subscription.line.leave();
     else if (kind.endsWith('subscribe')) subscription.first = this.#sentMs.length;
     else {
-      const number = Number(items.at(-1));
+      const number = this.events.take(String(items.at(-2)), String(items.at(-1)));
+      if (number === null) return;
       this.#demand(subscription.received.has(number) ? `message ${number} comes twice` : null);
       subscription.received.add(number);
       subscription.completeMs = Math.max(subscription.completeMs, this.#sentMs[number]);
