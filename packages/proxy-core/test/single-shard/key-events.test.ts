@@ -308,7 +308,7 @@ it('a shard with full disks still answers a read that misses', () => {
   const scene = sceneWith('Em');
   scene.subscriber('SUBSCRIBE __keyevent@0__:keymiss');
   for (const { disk } of scene.cluster.nodes) {
-    disk.intercept = (_, proceed) => proceed({ code: 'ENOSPC', message: 'full' });
+    disk.intercept = (_, proceed) => proceed({ code: 'ENOSPC', step: 'write' });
   }
   scene.direct(0).send('SET', 'a', '1');
   scene.until(() => scene.status(0, 'down') === '1');
@@ -336,7 +336,7 @@ it('a subscriber resumes at a successor that the table has for only one slot', (
   });
   writer.call('CONFIG', 'RESETSTAT');
   cluster.advance(5000);
-  spy.mockImplementation(() => false);
+  spy.mockImplementation(() => []);
   link.held = [];
   FAULTS['a manual failover'](scene, 0);
   expect(writer.call('SET', keyForSlot(7), '1')).toBe('OK');

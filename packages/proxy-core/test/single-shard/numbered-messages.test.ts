@@ -166,7 +166,7 @@ describe('a subscriber that resumes', () => {
       return update.call(this, [[{ start: 0, end: 16383, primary, replicas: [] }]]);
     });
     cluster.advance(4000);
-    spy.mockImplementation(() => false);
+    spy.mockImplementation(() => []);
     link.held = [];
     FAULTS['a manual failover'](scene, 0);
     expect(writer.call('SET', keyForSlot(16383), '1')).toBe('OK');
@@ -316,7 +316,7 @@ describe('a gap', () => {
     cluster.advance(10);
     const { disk, server } = cluster.nodes[0];
     disk.intercept = ({ path }, proceed) =>
-      proceed(/nodes|appendonly/.test(path) ? undefined : { code: 'ENOSPC', message: 'full' });
+      proceed(/nodes|appendonly/.test(path) ? undefined : { code: 'ENOSPC', step: 'write' });
     const cleared = vi.spyOn(server.processor.messages, 'clear');
     scene.until(() => [1, 2].some((node) => scene.status(node, 'role') === 'leader'));
     const successor = [1, 2].find((node) => scene.status(node, 'role') === 'leader') as number;
