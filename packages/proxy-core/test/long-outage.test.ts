@@ -148,3 +148,14 @@ it('disconnectOnOutage keeps other errors, also that for a wrong password of the
   const locked = new VirtualProxy(settings, { replicas: 0, directives: { requirepass: 'right' } });
   expect(shown(locked.connect().call('GET', 'a'))).toMatch(/--node-password/);
 });
+
+it('a client that was blocked before all nodes froze is disconnected, and not while they answer', () => {
+  const scene = durableShard(SETTINGS);
+  const worker = scene.connect();
+  send(worker, 'BRPOP a 0');
+  scene.cluster.advance(PAST_RETRIES_MS);
+  expect(outcomeOf(worker)).toBe('waits');
+  for (const node of scene.cluster.nodes) node.pause();
+  scene.cluster.advance(PAST_RETRIES_MS);
+  expect(outcomeOf(worker)).toBe(CLOSED);
+});

@@ -62,7 +62,7 @@ export class Identity implements AccountClient {
     const error = yield* checkLogin(this.#client.proxy.cluster, login);
     if (error !== null || this.#isClosed) return error;
     const account = this.#become(login.user, login);
-    if (account.user === null) yield* this.refresh();
+    if (account.user === null) yield* this.#learn(account);
     const isUnanswered = account.user === null && account.problem === NO_ANSWER;
     return isUnanswered ? `CLUSTERDOWN ${NO_ANSWER}` : null;
   }
@@ -100,7 +100,7 @@ export class Identity implements AccountClient {
     const candidate: AccountClient = { rulesChanged() {}, dismiss() {} };
     for (const name of names) {
       const account = accounts.join(name, candidate);
-      yield* accounts.refresh(account);
+      yield* this.#learn(account);
       const isUser = account.user?.isEnabled === true;
       if (isUser && !this.#isClosed) this.#become(name, null);
       accounts.leave(account, candidate);
@@ -112,6 +112,14 @@ export class Identity implements AccountClient {
       }
     }
     this.#log({ reason: 'tls-cert', object: '' }, 'toplevel', names[0]);
+  }
+
+  /** The commands behind a login that has waited for a script have waited for an outage, so they do not outlive their client. */
+  *#learn(account: Account): Task<void> {
+    const { accounts, time } = this.#client.proxy;
+    if (!(yield* accounts.learn(account))) return;
+    const { caller } = this.#client;
+    caller.outageMs = Math.max(caller.outageMs, time.monotonicMs());
   }
 
   #become(name: string, login: Login | null): Account {

@@ -438,7 +438,15 @@ export class Cluster implements LinkHost {
       pool.check(primaries, nowMs, this.primaries.isEmptyPrimary, (node) =>
         this.#formerOwners.has(node),
       );
+      for (const link of pool.blocked) this.#checkBlocked(link, nowMs);
     }
+  }
+
+  /** A primary that is frozen or has no power closes nothing. If it has no successor, its blocked clients would wait for ever. */
+  #checkBlocked(link: NodeLink, nowMs: number): void {
+    const { nodeTimeoutSeconds, retrySeconds } = this.#settings;
+    const silentMs = this.health.watchSilence(link.node, link.activeMs, nowMs);
+    if (silentMs >= Math.max(nodeTimeoutSeconds, retrySeconds) * 1000) link.close();
   }
 
   #checkSilence(link: NodeLink, silentMs: number, isNeeded: boolean): void {

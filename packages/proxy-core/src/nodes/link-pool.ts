@@ -32,6 +32,11 @@ export class LinkPool {
     return [...this.#free.values()].reduce((sum, links) => sum + links.length, 0);
   }
 
+  /** The connections on which a command blocks. */
+  get blocked(): NodeLink[] {
+    return [...this.#taken.keys()].filter(({ isBlocked }) => isBlocked);
+  }
+
   /** Whether a connection in use leads to a node that was no primary at the last {@link check}. */
   get usesOtherNodes(): boolean {
     return [...this.#taken.values()].some((sinceMs) => sinceMs !== null);

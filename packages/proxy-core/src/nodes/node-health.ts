@@ -13,12 +13,17 @@ import { SILENCE_MS, STALL_MS } from './silence-limits.ts';
 /** What a probe has found. `busy`: the node runs a script. `silent`: it has not answered, or cannot be reached. */
 export type NodeState = 'answering' | 'busy' | 'silent';
 
+/** How often a node is probed while a command is blocked there. */
+const BLOCKED_PROBE_MS = 5000;
+
 interface Health {
   /** Of the last probe that has ended. */
   state: NodeState;
   askedMs: number;
   /** The start of the last probe that has found the node `answering`. */
   answeredMs: number;
+  /** The start of the first of the last probes that have all found the node `silent`. Null if the last one has not. */
+  silentSinceMs: number | null;
   /** Its last reply to OVERDUE. Null if it has given none. */
   overdue: string | null;
   /** Called at the end of the running probe. Null while none runs. */
@@ -71,6 +76,16 @@ export class NodeHealth {
     return answeredMs - sinceMs >= STALL_MS ? 'answering' : state;
   }
 
+  /**
+   * For a blocked command, whose link is silent by right: for how long since `sinceMs` all probes have found the node silent. Call it at
+   * each check, because it also starts those probes.
+   */
+  watchSilence(node: ClusterNode, sinceMs: number, nowMs: number): number {
+    const { askedMs, silentSinceMs } = this.#of(node);
+    if (nowMs - Math.max(sinceMs, askedMs) >= BLOCKED_PROBE_MS) this.probe(node);
+    return silentSinceMs === null ? 0 : askedMs - Math.max(sinceMs, silentSinceMs);
+  }
+
   /** The name of the command whose script has cost the node its lead. Empty if there is none, and null if the node does not say. */
   overdueOf(node: ClusterNode): string | null {
     return this.#of(node).overdue;
@@ -101,6 +116,7 @@ export class NodeHealth {
     health.state = state;
     health.askedMs = askedMs;
     if (state === 'answering') health.answeredMs = askedMs;
+    health.silentSinceMs = state === 'silent' ? (health.silentSinceMs ?? askedMs) : null;
     if (state !== 'silent') this.#parts.onAnswered(node);
     for (const resume of waiting) resume();
   }
@@ -134,6 +150,7 @@ export class NodeHealth {
         state: 'silent',
         askedMs: never,
         answeredMs: never,
+        silentSinceMs: null,
         overdue: null,
         waiting: null,
         isDurable: false,

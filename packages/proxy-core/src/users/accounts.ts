@@ -9,11 +9,12 @@ import type { Cluster } from '../nodes/cluster.ts';
 import { decodeReply } from '../protocol/merge-replies.ts';
 import { repeat } from '../runtime/alarm.ts';
 import type { Log, Timer } from '../runtime/host.ts';
-import { all, startTask, type Task } from '../runtime/task.ts';
+import { all, delay, startTask, type Task } from '../runtime/task.ts';
 import { Account, type AccountClient } from './account.ts';
 import { readUser } from './read-user.ts';
 
 const REFRESH_INTERVAL_MS = 1_000;
+const BUSY_PAUSE_MS = 250;
 /** Errors to ACL GETUSER that waiting does not end. */
 const LASTING = /^(NOPERM|ERR unknown) /;
 
@@ -22,14 +23,16 @@ export class Accounts {
   readonly denials: AclLog = new AclLog();
   readonly #cluster: Cluster;
   readonly #log: Log;
+  readonly #patienceMs: number;
   readonly #byName: Map<string, Account> = new Map();
   /** Runs only while there is an account. */
   #refreshes: Timer | undefined;
   #lastWarning = '';
 
-  constructor(cluster: Cluster, log: Log) {
+  constructor(cluster: Cluster, log: Log, patienceMs: number) {
     this.#cluster = cluster;
     this.#log = log;
+    this.#patienceMs = patienceMs;
   }
 
   /** Makes a client one of a user. Its rules are known after {@link refresh}. */
@@ -49,18 +52,38 @@ export class Accounts {
     this.#refreshes = undefined;
   }
 
+  /**
+   * Like {@link refresh}, for a login. A node that runs a script shows no rules, so the first login of a user waits for the script.
+   * Returns whether it has waited.
+   */
+  *learn(account: Account): Task<boolean> {
+    const { time } = this.#cluster;
+    const endMs = time.monotonicMs() + this.#patienceMs;
+    for (let hasWaited = false; ; hasWaited = true) {
+      const reply = yield* this.#ask(account);
+      const isBusy = reply instanceof ReplyError && reply.message.startsWith('BUSY ');
+      if (!isBusy || account.user !== null || time.monotonicMs() >= endMs) return hasWaited;
+      yield* delay(BUSY_PAUSE_MS);
+    }
+  }
+
   /** Reads the rules again. The copy stays if no node answers. The clients of a deleted user are disconnected. */
   *refresh(account: Account): Task<void> {
+    yield* this.#ask(account);
+  }
+
+  *#ask(account: Account): Task<Reply> {
     const cluster = this.#cluster;
     const number = ++account.asked;
     const question = encodeCommand(['ACL', 'GETUSER', account.name]);
     const reply = decodeReply(yield* callSlot(cluster, cluster.primaries.hubSlot(), question));
-    if (number < account.answered) return;
+    if (number < account.answered) return reply;
     account.answered = number;
-    if (reply instanceof ReplyError && !LASTING.test(reply.message)) return;
+    if (reply instanceof ReplyError && !LASTING.test(reply.message)) return reply;
     account.isHidden = reply instanceof ReplyError;
     account.update(this.#userOf(account, reply));
     if (reply === null) for (const client of [...account.clients]) client.dismiss();
+    return reply;
   }
 
   *refreshAll(): Task<void> {

@@ -106,7 +106,7 @@ class Worker implements SessionHost, ProxyCore {
     this.tracking = new TrackingTable(this.cluster, this.budget, (key) =>
       plainNameOf(key, this.modes.current.emulatesDatabases),
     );
-    this.accounts = new Accounts(this.cluster, log);
+    this.accounts = new Accounts(this.cluster, log, settings.retrySeconds * 1000);
   }
 
   get modules(): SessionHost['modules'] {

@@ -48,3 +48,24 @@ it('an endless script costs one primary its lead, and fails alone', () => {
     terms: ['2', '2', '2'],
   });
 });
+
+it('the first login of a user waits for a script, because a busy node does not show the rules', () => {
+  const directives = { ...ALWAYS, 'cluster-node-timeout': '3000' };
+  const cluster = new DurableCluster({ primaries: 1, directives });
+  const [first, second] = [{}, { settings: { passLogin: true } }].map((one) =>
+    cluster.startProxy(one),
+  );
+  const culprit = new VirtualClient(cluster, first);
+  culprit.call('DEL', 'n');
+  culprit.send('EVAL', slow(9000), '1', 'done');
+  cluster.advance(6000);
+  const newcomer = new VirtualClient(cluster, second);
+  const hasty = new VirtualClient(cluster, second);
+  hasty.send('AUTH', 'default', 'any');
+  hasty.send('SET', 'abandoned', '1');
+  cluster.advance(1000);
+  hasty.connection.end();
+  expect(newcomer.call('AUTH', 'default', 'any')).toBe('OK');
+  cluster.advance(1000);
+  expect([newcomer.call('GET', 'done'), newcomer.call('GET', 'abandoned')]).toEqual(['1', null]);
+});
