@@ -1,9 +1,111 @@
 // Mutants of the proxy's promise to be one server, and mutants just outside its exemptions: docs/recommended.md.
 
-import type { Mutant, SearchedMutant } from './mutant.ts';
+import type { Edit, Mutant, SearchedMutant } from './mutant.ts';
 import { CALM_STORE } from './recommended.ts';
 
+/** A script runs in one piece until `busy-reply-threshold`. */
+const NO_SLICES: Edit = {
+  file: 'server/src/clients/slow-scripts.ts',
+  find: 'return isDurable() ?',
+  replace: 'return isDurable() && this.isOverdue ?',
+};
+
+/** The first seven are bugs of release 0.7.0. */
 const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
+  {
+    name: 'abandoned-write-is-sent',
+    breaks: 'The proxy sends a write that has waited for an outage, although its client has left.',
+    edits: [
+      {
+        file: 'router/src/order/lane.ts',
+        find: 'this.sinceMs <= outageMs;',
+        replace: 'this.sinceMs <= outageMs && this.isRead;',
+      },
+    ],
+    options: { incidents: ['stall'] },
+    foundBy: ['S13'],
+    seedsMean: 2,
+  },
+  {
+    name: 'unread-write-outlasts-stall',
+    breaks: 'A primary that resumes runs the writes that have lain in its sockets, in any order.',
+    edits: [
+      {
+        file: 'commands/src/services/receipts/stall-fence.ts',
+        find: 'return sparedUntilMs < this.#lastStallMs;',
+        replace: 'return false;',
+      },
+    ],
+    options: { incidents: ['stall', 'stall'] },
+    foundBy: ['S13'],
+    seedsMean: 3,
+  },
+  {
+    name: 'outage-answers-workers',
+    breaks: 'Past `retry-seconds`, a blocked client and a login get an error.',
+    edits: [
+      {
+        file: 'proxy-core/src/clients/outage-errors.ts',
+        find: '!connection.isHttp',
+        replace: 'connection.isHttp === true',
+      },
+    ],
+    options: { incidents: ['long-outage'] },
+    foundBy: ['S14'],
+    seedsMean: 1,
+  },
+  {
+    name: 'large-job-has-no-receipt',
+    breaks: 'A reply above 1 MiB gets no receipt, so a popped job vanishes in a crash.',
+    edits: [
+      {
+        file: 'commands/src/services/receipts/reply-recorder.ts',
+        find: 'sizeOf(pausedParts) + size <= REPLY_BYTES_MAX',
+        replace: 'sizeOf(pausedParts) + size <= 1024 * 1024',
+      },
+    ],
+    options: { incidents: ['large-replies'] },
+    foundBy: ['S8'],
+    seedsMean: 2,
+  },
+  {
+    name: 'full-link-forgets-receipts',
+    breaks:
+      'A link drops its oldest receipts at 4 MiB, so the replies of other clients fail a write.',
+    edits: [
+      {
+        file: 'commands/src/services/receipts/receipt-table.ts',
+        find: 'if (notes.usedBytes > LINK_BYTES_MAX) this.#shorten(link, LINK_BYTES_MAX);',
+        replace: 'if (notes.usedBytes > PROXY_BYTES_MAX) this.#shorten(link, PROXY_BYTES_MAX);',
+      },
+    ],
+    options: { incidents: ['large-replies'] },
+    foundBy: ['S8'],
+    seedsMean: 2,
+  },
+  {
+    name: 'slow-script-deposes-primary',
+    breaks: 'A primary is silent while a script runs, and is replaced after 3 seconds.',
+    edits: [NO_SLICES],
+    options: { incidents: ['slow-script'] },
+    foundBy: ['S15'],
+    seedsMean: 2,
+  },
+  {
+    name: 'bystanders-are-blamed',
+    breaks: 'All scripts on the link of a silent or busy primary are blamed.',
+    edits: [
+      NO_SLICES,
+      {
+        file: 'proxy-core/src/nodes/suspicion.ts',
+        find: "if (state === 'busy')",
+        replace: "if (runsScript) return 'sole'; if (state === 'busy')",
+      },
+    ],
+    options: { incidents: ['endless-script'] },
+    foundBy: ['S15'],
+    seedsMean: 1,
+  },
   {
     name: 'proxy-gives-up-early',
     breaks: 'A command waits for a quarter of `retry-seconds`.',
@@ -51,9 +153,9 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     breaks: 'A script fails after one silent primary.',
     edits: [
       {
-        file: 'router/src/redirections/hazard.ts',
-        find: "(hazard === 'crash' ? lossCount : stallCount) > 1",
-        replace: "(hazard === 'crash' ? lossCount : stallCount) > 0",
+        file: 'router/src/order/verdict.ts',
+        find: 'if (nodeCountOf(silences) > allowed) {',
+        replace: 'if (nodeCountOf(silences) > 0) {',
       },
     ],
     options: { faultyMs: 12_000, faults: [{ name: 'paused-primary', everyMs: 3000, options: {} }] },

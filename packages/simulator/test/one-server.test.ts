@@ -1,4 +1,4 @@
-// The judges of S8, S9 and N16, with events and replies that are made up. mutants/receipts.ts tests them in whole runs.
+// The judges of S8, S9, S13 and N16, with events and replies that are made up. mutants/receipts.ts tests them in whole runs.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { expect, test } from 'vitest';
@@ -7,6 +7,7 @@ import { Tally } from '../src/history/exemptions.ts';
 import { Exchange } from '../src/recommended-runs/one-server/exchange.ts';
 import { Outages } from '../src/recommended-runs/one-server/outages.ts';
 import { append, blockingPop, get, push } from '../src/recommended-runs/one-server/steps.ts';
+import { wasOvertakenInNetwork } from '../src/recommended-runs/one-server/write-trace.ts';
 
 const LOST = new ReplyError('ERR connection to the node lost, the command may have been executed');
 const REFUSED = new ReplyError('CLUSTERDOWN The cluster is down');
@@ -127,3 +128,15 @@ test('a founding that is given up excuses only commands whose patience ends befo
     null,
   ]);
 });
+
+test.each([
+  ['was sent in time, and has arrived last', 100, 1600, true],
+  ['was sent after its client had left', 1200, 1600, false],
+  ['has lain in the socket of the node', 100, 110, false],
+])(
+  'whether the network alone has delayed a write that %s',
+  (_name, sentMs, arrivedMs, isExcused) => {
+    const later = { sentMs: 1400, arrivedMs: 1500, leftMs: Number.POSITIVE_INFINITY };
+    expect(wasOvertakenInNetwork({ sentMs, arrivedMs, leftMs: 1100 }, later)).toBe(isExcused);
+  },
+);

@@ -16,9 +16,15 @@ import { NodeProcess } from '../world/node-host.ts';
 import { Line, type LineEvents } from './line.ts';
 
 export const PROXY: Place = { host: '10.201.0.1', port: 7777 };
+/** Runs with tenants and recommended runs have both. */
+export const PROXIES: readonly Place[] = [PROXY, { host: '10.201.0.2', port: 7777 }];
 const CLIENTS_HOST = '10.202.0.1';
 
 type ProxySettings = Partial<MemoryProxyParts['settings']>;
+
+export function isProxyHost(host: string): boolean {
+  return PROXIES.some((proxy) => proxy.host === host);
+}
 
 /** Reads stay at the primaries, because the judges expect current values from the proxy. */
 export function drawProxySettings(dice: Dice): ProxySettings {
@@ -41,7 +47,7 @@ export function startProxy(
   const proxy = new MemoryProxy({
     time: world.time,
     network: world.network.sockets,
-    random: world.dice('proxy'),
+    random: world.dice(host === PROXIES[1].host ? 'second proxy' : 'proxy'),
     machine: 'proxy',
     address: host,
     port,
@@ -92,7 +98,7 @@ export function clientConnections({ network }: ClusterWorld): VirtualSocket[] {
 export function keepAlive(world: ClusterWorld): void {
   for (const end of clientConnections(world)) {
     // The proxy of a recommended setup always runs, so it is about to accept the connection.
-    if (world.options.recommended && end.remoteAddress === PROXY.host) continue;
+    if (world.options.recommended && isProxyHost(end.remoteAddress)) continue;
     const isNeverOpened = end.peer.handler === null;
     if (end.peer.process.isOver || isNeverOpened) world.network.sockets.break(end, [end]);
   }

@@ -9,10 +9,10 @@ import { meaningOf, textOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
 import type { Story } from '../story.ts';
 import { commandNamed } from '../workload/catalog.ts';
-import { drawProxySettings, PROXY, startProxy } from './proxy.ts';
+import { drawProxySettings, PROXIES, startProxy } from './proxy.ts';
 import type { Surroundings } from './surroundings.ts';
 
-const SECOND_PROXY = { ...PROXY, host: '10.201.0.2' };
+const SECOND_PROXY = PROXIES[1];
 const VISITS = 12;
 const KEYS = ['app:a', 'app:b{app:a}', 'app:c{c}', '__db1__:app:a'];
 /** The last two need nodes with several databases. */

@@ -47,6 +47,8 @@ export const EXCUSED_RULES = {
   'new-founding': 'S8 S10',
   'stopped-primaries': 'S8',
   'left-client': 'S8',
+  'huge-reply': 'S8',
+  'delayed-write': 'S13',
   evicted: 'N16 S9',
   'forgotten-messages': 'S10',
 } as const;

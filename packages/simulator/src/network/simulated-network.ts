@@ -94,6 +94,12 @@ export interface SimulatedNetworkParts {
   readonly delay: Network['delay'];
 }
 
+/** Sees the bytes that processes write, and all that reaches a machine. */
+export interface NetworkTap {
+  sent(to: VirtualSocket, bytes: Uint8Array): void;
+  delivered(to: VirtualSocket, item: SocketItem): void;
+}
+
 class NetworkWithNames extends VirtualNetwork {
   readonly #network: SimulatedNetwork;
 
@@ -108,6 +114,16 @@ class NetworkWithNames extends VirtualNetwork {
     const host = owner instanceof NodeProcess ? undefined : this.#network.hostOf?.(to.host);
     return super.connect(owner, from, host === undefined ? to : { ...to, host }, handler);
   }
+
+  override sendBytes(to: VirtualSocket, bytes: Uint8Array): void {
+    this.#network.tap?.sent(to, bytes);
+    super.sendBytes(to, bytes);
+  }
+
+  override deliver(to: VirtualSocket, item: SocketItem): void {
+    this.#network.tap?.delivered(to, item);
+    super.deliver(to, item);
+  }
 }
 
 export class SimulatedNetwork implements Network, NetworkConditions {
@@ -118,6 +134,8 @@ export class SimulatedNetwork implements Network, NetworkConditions {
   delivered = 0;
   /** DNS for processes that are no nodes. @internal */
   hostOf: ((name: string) => string | undefined) | null = null;
+  /** @internal */
+  tap: NetworkTap | null = null;
   readonly #parts: SimulatedNetworkParts;
   readonly #held: Readonly<Record<Traffic, Holds>> = { all: new Map(), replication: new Map() };
   readonly #firewalls = new Set<(connection: Attempt) => boolean>();

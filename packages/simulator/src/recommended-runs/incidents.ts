@@ -11,29 +11,13 @@ import type { Dice } from '../random.ts';
 import { LOOK_EVERY_MS, type Story } from '../story.ts';
 import { NODES_FILE } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
-import type { IncidentWatch } from './incident-watch.ts';
-import type { OneServerClients } from './one-server/clients.ts';
+import { HARD_INCIDENTS } from './hard-incidents.ts';
+import type { Incident, IncidentParts } from './incident.ts';
 import { loseReplies } from './one-server/link-faults.ts';
 import { rewindAll } from './rewinds.ts';
 import { rollBackFolder } from './rollback.ts';
 import type { Scene } from './scene.ts';
 import { changeWhileAway } from './stored-settings.ts';
-import type { Writer } from './writer.ts';
-
-interface IncidentParts {
-  readonly scene: Scene;
-  readonly watch: IncidentWatch;
-  readonly writer: Writer;
-  readonly clients: OneServerClients;
-  readonly dice: Dice;
-}
-
-export interface Incident {
-  readonly name: string;
-  readonly title: string;
-  readonly needsFiles?: true;
-  play(parts: IncidentParts): Story;
-}
 
 const SERVES_AFTER_LOAD_MS = 3000;
 /** The default of Kubernetes. */
@@ -76,6 +60,7 @@ export const INCIDENTS: readonly Incident[] = [
     title: 'users and settings change by a flag, and by commands while a node is away',
     play: ({ scene, dice }) => changeWhileAway(scene, dice),
   },
+  ...HARD_INCIDENTS,
 ];
 
 export function incidentsOf(isCache = false): Incident[] {

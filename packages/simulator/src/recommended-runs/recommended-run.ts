@@ -1,20 +1,25 @@
 // A run of a setup that the manual recommends. Nobody repairs the cluster: docs/recommended.md.
 
-import { keepAlive, PROXY, startProxy } from '../applications/proxy.ts';
+import { keepAlive, PROXIES, PROXY, startProxy } from '../applications/proxy.ts';
 import { countUp } from '../collections.ts';
 import { rowOf } from '../driver.ts';
 import { HttpTraffic } from '../durable-writes/http-traffic.ts';
 import { describe } from '../durable-writes/key-history.ts';
 import { Traffic } from '../durable-writes/traffic.ts';
 import { demand } from '../join-runs/rules.ts';
+import { wordsOf } from '../judge/node-calls.ts';
 import type { Phases } from '../phases.ts';
 import { play, type Story, Timers } from '../story.ts';
+import { workMsOf } from '../workload/scripts.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import { passwordOf } from '../world/directives.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
 import { Filling } from './filling.ts';
 import { IncidentWatch } from './incident-watch.ts';
 import { INCIDENTS } from './incidents.ts';
 import { OneServerClients } from './one-server/clients.ts';
+import { LargeReplies } from './one-server/large-replies.ts';
+import { NODE_TIMEOUT_MS } from './one-server/outages.ts';
 import { rewindSomeKeys } from './rewinds.ts';
 import { Scene } from './scene.ts';
 import { changeSomething, disagreement } from './stored-settings.ts';
@@ -29,8 +34,8 @@ const EXPIRY_MS = 3000;
 const OPERATOR_CHANCE = 0.5;
 const CHANGE_EVERY_MS = 700;
 const HTTP_CHANCE = 0.25;
-/** The proxy's default. */
-const PROXY_NODE_TIMEOUT_S = 15;
+/** The share of runs that have large replies among the faults. */
+const LARGE_REPLIES_CHANCE = 0.1;
 
 export class RecommendedRun {
   readonly #scene: Scene;
@@ -41,6 +46,7 @@ export class RecommendedRun {
   readonly #watch: IncidentWatch;
   readonly #clients: Timers;
   #isRewinding = false;
+  #awaitsLargeReplies = false;
 
   /** To be called before the first event of the world. */
   constructor(world: ClusterWorld) {
@@ -67,6 +73,12 @@ export class RecommendedRun {
     for (const slot of scene.slots) world.history.guarantees.begin(slot, 0);
     world.observe(this.#watch, {
       noted: () => demand('N15', scene.watch.needlessWipe),
+      commandBeginning(node, { command }, args) {
+        const forMs = command.fullName === 'echo' ? workMsOf(wordsOf(args)) : 0;
+        if (forMs === 0) return;
+        outages.scriptWorked(forMs);
+        (node as SimulatedNode).work(forMs);
+      },
       replicationNoticed(_node, { kind }) {
         if (kind === 'fullSyncFinished') countUp(scene.outcomes, 'full synchronizations');
       },
@@ -80,12 +92,13 @@ export class RecommendedRun {
   *form(): Story {
     const { world, pods, supervisor } = this.#scene;
     yield* supervisor.form();
-    startProxy(world, {
+    const settings = {
       cluster: pods.listed.map((host) => ({ host, port: world.nodes[0].place.port })),
       passLogin: true,
       nodePassword: passwordOf(world.options) ?? '',
-      nodeTimeoutSeconds: PROXY_NODE_TIMEOUT_S,
-    });
+      nodeTimeoutSeconds: NODE_TIMEOUT_MS / 1000,
+    };
+    for (const place of PROXIES) startProxy(world, settings, place);
     if (world.dice('founding').chance(FOUNDING_CHANCE)) return;
     yield this.#scene.rest();
     yield* this.#filling.fill();
@@ -108,6 +121,15 @@ export class RecommendedRun {
         (dice.chance(HTTP_CHANCE) ? this.#http : this.#traffic).act(dice.pick(history.busySlots)),
     );
     this.#operate();
+    if (world.dice('large replies').chance(LARGE_REPLIES_CHANCE)) play(world, this.#largeReplies());
+  }
+
+  *#largeReplies(): Story {
+    const { world } = this.#scene;
+    this.#awaitsLargeReplies = true;
+    yield world.dice('time of large replies').fraction() * world.options.faultyMs;
+    yield* new LargeReplies(this.#scene, this.#oneServer.outages, 'large').play(() => undefined);
+    this.#awaitsLargeReplies = false;
   }
 
   #operate(): void {
@@ -143,6 +165,10 @@ export class RecommendedRun {
     phases.enter('auditing');
     this.#clients.stop();
     yield scene.eventually('S12', () => (this.#isRewinding ? 'a rewind does not end' : null));
+    yield scene.eventually('S8', () => {
+      keepAlive(world);
+      return this.#awaitsLargeReplies ? 'a large reply is missing' : null;
+    });
     yield scene.eventually('S11', () => disagreement(scene));
     yield* this.#filling.fill();
     yield* this.#judgeClients();

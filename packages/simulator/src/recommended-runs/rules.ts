@@ -13,4 +13,7 @@ export const RECOMMENDED_RULES: Readonly<Record<string, string>> = {
   S10: 'A subscriber at the proxy gets each acknowledged message once and in order. Only a gap disconnects it',
   S11: 'All nodes end with the same users and settings. The latest change wins, and old flags undo nothing',
   S12: 'A rewind gives the data of its time, keeps clients out until then, continues after a kill, and can be undone',
+  S13: 'An abandoned write does not take effect after a later write of its caller that is acknowledged',
+  S14: 'In a long outage, a blocked client or a login is disconnected and gets no error. Workers then work again',
+  S15: 'A script that ends within 10 seconds causes no failover. An endless one does, and only that script is blamed',
 };

@@ -91,10 +91,7 @@ export function* changeWhileAway(scene: Scene, dice: Dice): Story {
   const [byFlag, byCommand] = [`${dice.between(2000, 2999)}`, `${dice.between(3000, 3999)}`];
   const node = dice.pick(scene.shard);
   // Flags that differed at the founding stay with their nodes until a command has changed that setting.
-  yield* order(
-    ['ACL', 'SETUSER', 'temporary', 'on', '>pw'],
-    ['CLUSTER', 'SETTINGS', 'RESET', SETTING],
-  );
+  yield* order(['ACL', 'SETUSER', 'temporary', 'on', '>pw'], ['CONFIG', 'SET', SETTING, '1500']);
   node.stop('killed', dice);
   setFlag(node, SETTING, byFlag);
   setFlag(node, 'masterauth', 'a password of last year');

@@ -25,8 +25,9 @@ export function watchNode(
     beginning: (call, args) => tell('commandBeginning', node, call, args),
     ended: (call, end) => tell('commandEnded', node, call, end),
   };
+  const hasSlowScripts = options.incidents?.some((name) => name.endsWith('-script'));
   return {
-    ...((options.judge ?? 'nodes') !== 'nodes' && { commands }),
+    ...(((options.judge ?? 'nodes') !== 'nodes' || hasSlowScripts) && { commands }),
     cluster: {
       stepping(input) {
         if (!isKnown()) return;

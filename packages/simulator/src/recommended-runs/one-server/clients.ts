@@ -2,14 +2,13 @@
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { HttpClient, replyOf } from '../../applications/http-client.ts';
-import type { Commands, Line } from '../../applications/line.ts';
+import type { Line } from '../../applications/line.ts';
 import { clientSockets, keepAlive, PROXY } from '../../applications/proxy.ts';
 import { countUp } from '../../collections.ts';
 import type { Operation } from '../../durable-writes/data-types.ts';
 import { primaryOf } from '../../durable-writes/shards.ts';
 import type { ExemptionName } from '../../history/exemptions.ts';
 import { demand } from '../../join-runs/rules.ts';
-import { textOf } from '../../judge/replies.ts';
 import type { Dice } from '../../random.ts';
 import { play, type Story, Timers } from '../../story.ts';
 import { passwordOf } from '../../world/directives.ts';
@@ -17,6 +16,7 @@ import { APPLICATION_PREFIX, tagOf } from '../../world/keys.ts';
 import type { SimulatedNode } from '../../world/simulated-node.ts';
 import type { Scene } from '../scene.ts';
 import { Exchange } from './exchange.ts';
+import { ImpatientClients } from './impatient-clients.ts';
 import { logIn } from './log-in.ts';
 import { Messages } from './messages.ts';
 import { Outages } from './outages.ts';
@@ -26,6 +26,8 @@ const OPEN_MAX = 8;
 const FAULTY_PAUSE_MS = 120;
 /** Probability that a client opens a new connection, and logs in, although an idle one exists. */
 const NEW_LINE_CHANCE = 0.05;
+/** Probability that a caller with a timeout writes too. */
+const IMPATIENT_CHANCE = 0.3;
 /** A witness reads the key of an exchange that is still open after these times. */
 const WITNESS_MS = [5, 20, 80];
 
@@ -42,6 +44,7 @@ interface Witnessed {
 
 export class OneServerClients {
   readonly outages: Outages;
+  readonly impatient: ImpatientClients;
   readonly #scene: Scene;
   readonly #dice: Dice;
   readonly #messages: readonly Messages[];
@@ -61,6 +64,7 @@ export class OneServerClients {
     this.#scene = scene;
     this.#dice = scene.world.dice('one server');
     this.outages = new Outages(scene);
+    this.impatient = new ImpatientClients(scene, this.outages);
     this.#messages = scene.slots.map((slot) => new Messages(scene, this.outages, slot));
     scene.world.observe(this.outages, ...this.#messages);
   }
@@ -68,7 +72,7 @@ export class OneServerClients {
   start(): void {
     const scene = this.#scene;
     const { history } = scene.world;
-    history.tally.arm('S8', 'S9', 'S10');
+    history.tally.arm('S8', 'S9', 'S10', 'S13', 'S14');
     this.#timers = new Timers(scene.world);
     this.#isStarting = true;
     this.outages.watch(this.#timers);
@@ -83,8 +87,18 @@ export class OneServerClients {
     const { world, slots } = this.#scene;
     const dice = this.#dice;
     if (!this.#isStarting) return;
+    if (dice.chance(IMPATIENT_CHANCE)) this.impatient.act(slot);
     if (dice.chance(0.25)) this.#messages[slots.indexOf(slot)].publish();
     else if (this.#openCount < OPEN_MAX) play(world, this.#exchange(slot));
+  }
+
+  /** An exchange of one operation at the first shard. Returns its reply. */
+  *exchange(operationOf: (key: string) => Operation): Story<(Reply | undefined)[]> {
+    const exchange = this.#begin(this.#scene.slots[0], false);
+    this.#openCount++;
+    const replies = yield* this.#sendAside(exchange, operationOf(exchange.key));
+    this.#openCount--;
+    return replies;
   }
 
   /** Waits for all replies and messages, and judges the exchanges. The cluster must be at rest. The connections stay open. */
@@ -94,12 +108,14 @@ export class OneServerClients {
     this.#isStarting = false;
     yield scene.eventually('S8', () => {
       keepAlive(scene.world);
-      return this.#openCount === 0 ? null : `${this.#openCount} clients of the proxy get no reply`;
+      const count = this.#openCount + this.impatient.openCount;
+      return count === 0 ? null : `${count} clients of the proxy get no reply`;
     });
     for (const messages of this.#messages) yield* messages.audit();
     this.#timers.stop();
     this.#timers = null;
     for (const [exchange, lossOf] of this.#exchanges) this.#judge(exchange, lossOf());
+    this.impatient.judge();
     countUp(scene.outcomes, 'exchanges', this.#exchanges.size);
     this.#exchanges.clear();
     this.#witnessed.clear();
@@ -113,6 +129,7 @@ export class OneServerClients {
   /** For S3: whether a node has a write of these clients that another node lacks. */
   isAhead(node: SimulatedNode, other: SimulatedNode): boolean {
     if (this.#messages.some(({ events }) => events.isAhead(node, other))) return true;
+    if (this.impatient.isAhead(node, other)) return true;
     return [...this.#exchanges.keys()].some((exchange) => {
       const [own, theirs] = [node, other].map((one) => exchange.writesIn(exchange.stateAt(one)));
       return [...own].some((write) => !theirs.includes(write));
@@ -136,6 +153,13 @@ export class OneServerClients {
 
   // ---- what clients do
 
+  #begin(slot: number, isQueue: boolean): Exchange {
+    const key = `${APPLICATION_PREFIX}once${++this.#keyCount}{${tagOf(slot)}}`;
+    const exchange = new Exchange(key, slot, isQueue, this.#scene.world.nowMs);
+    this.#exchanges.set(exchange, this.outages.watchLoss(slot));
+    return exchange;
+  }
+
   *#exchange(slot: number): Story {
     const { world } = this.#scene;
     const dice = this.#dice;
@@ -149,9 +173,8 @@ export class OneServerClients {
       'http',
       'http',
     ]);
-    const key = `${APPLICATION_PREFIX}once${++this.#keyCount}{${tagOf(slot)}}`;
-    const exchange = new Exchange(key, slot, kind === 'pop', world.nowMs);
-    this.#exchanges.set(exchange, this.outages.watchLoss(slot));
+    const exchange = this.#begin(slot, kind === 'pop');
+    const { key } = exchange;
     let isOpen = true;
     for (const afterMs of world.options.cache && kind !== 'pop' ? WITNESS_MS : [])
       world.after(afterMs, () => isOpen && this.#witness(exchange));
@@ -194,10 +217,11 @@ export class OneServerClients {
     this.#openCount--;
   }
 
-  *#sendAside(exchange: Exchange, operation: Operation): Story {
+  *#sendAside(exchange: Exchange, operation: Operation): Story<(Reply | undefined)[]> {
     const client = this.#takeClient(exchange.slot);
-    yield* this.#send(client, exchange, [operation]);
+    const replies = yield* this.#send(client, exchange, [operation]);
     this.#idle.push(client);
+    return replies;
   }
 
   #takeClient(slot: number): Client {
@@ -217,8 +241,8 @@ export class OneServerClients {
   ): Story<(Reply | undefined)[]> {
     const answered = exchange.send(operations);
     const results: (Reply | undefined)[] = [];
-    const judge = this.#sending(
-      exchange,
+    const judge = this.outages.awaitReplies(
+      exchange.slot,
       operations.flatMap(({ commands }) => commands),
     );
     yield (resume) => {
@@ -254,7 +278,7 @@ export class OneServerClients {
         passwordOf(world.options),
       );
     const answered = exchange.send(operations);
-    const judge = this.#sending(exchange, [['HTTP'], ...all]);
+    const judge = this.outages.awaitReplies(exchange.slot, [['HTTP'], ...all]);
     yield (resume) =>
       client.send(isTransaction ? '/multi-exec' : '/pipeline', commands, (results) => {
         const replies = results.map(replyOf);
@@ -264,18 +288,6 @@ export class OneServerClients {
         resume();
       });
     this.#idleHttp.push(client);
-  }
-
-  /** Logs commands. Returns a function that logs their replies, and checks S8. */
-  #sending({ slot }: Exchange, commands: Commands): (replies: readonly Reply[] | null) => void {
-    const { world } = this.#scene;
-    const sentMs = world.nowMs;
-    const what = (): string => commands.map((words) => words.join(' ')).join('; ');
-    world.exchanged(null, 'sent', what);
-    return (replies) => {
-      world.exchanged(null, 'received', () => `${what()}: ${replies?.map(textOf) ?? 'nothing'}`);
-      this.outages.judge(slot, sentMs, what, replies);
-    };
   }
 
   /** An empty start removes the traces of a first run. Only a reader at the primary can show that there was one. */

@@ -1,14 +1,15 @@
 // Faults of the connections between the proxy and the nodes. They leave the proxy in doubt about commands that are in flight.
 
 import type { VirtualSocket } from '@slotmesh/memory-host';
-import { clientConnections, PROXY } from '../../applications/proxy.ts';
+import { clientConnections, isProxyHost } from '../../applications/proxy.ts';
 import { type Fault, fault } from '../../faults/fault.ts';
 import type { ClusterWorld } from '../../world/cluster-world.ts';
+import type { Place, SimNode } from '../../world/contract.ts';
 
-/** The proxy's ends of its open connections. */
+/** The proxies' ends of their open connections. */
 function linksOf(world: ClusterWorld): VirtualSocket[] {
   return clientConnections(world).filter(
-    ({ localAddress, peer }) => localAddress === PROXY.host && peer.handler !== null,
+    ({ localAddress, peer }) => isProxyHost(localAddress) && peer.handler !== null,
   );
 }
 
@@ -35,6 +36,30 @@ function delayCommands(world: ClusterWorld, lateMs: number): () => void {
     world.after(lateMs, () => {
       for (const { peer } of links) world.network.sockets.releaseEnd(peer);
     });
+  };
+}
+
+/** Holds back what one proxy sends to a node. It is sent later, or lies in the node's sockets as if it had arrived at once. */
+export function holdCommands(
+  world: ClusterWorld,
+  proxy: Place,
+  { place }: SimNode,
+): { send(): void; putIntoSockets(): void } {
+  const ends = linksOf(world)
+    .map(({ peer }) => peer)
+    .filter((end) => end.remoteAddress === proxy.host && end.localAddress === place.host);
+  for (const end of ends) end.held ??= [];
+  return {
+    send() {
+      for (const end of ends) world.network.sockets.releaseEnd(end);
+    },
+    putIntoSockets() {
+      for (const end of ends) {
+        const items = end.held ?? [];
+        end.held = null;
+        for (const item of items) end.arrive(item);
+      }
+    },
   };
 }
 

@@ -3,10 +3,11 @@
 
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { type Reply, ReplyError } from '@slotmesh/resp';
-import type { Line } from '../../applications/line.ts';
+import type { Commands, Line } from '../../applications/line.ts';
 import { machineOf, primaryOf } from '../../durable-writes/shards.ts';
 import type { ExemptionName } from '../../history/exemptions.ts';
 import { InvariantError } from '../../invariants/invariant.ts';
+import { isInDoubt, textOf } from '../../judge/replies.ts';
 import { isLive } from '../../operators/operator.ts';
 import type { Timers } from '../../story.ts';
 import type { Observer, SimNode } from '../../world/contract.ts';
@@ -16,6 +17,14 @@ import { hasDeadLinks } from './link-faults.ts';
 
 /** The proxy's default of `retry-seconds`. */
 export const RETRY_MS = 20_000;
+/** The proxy's default of `node-timeout-seconds`. */
+export const NODE_TIMEOUT_MS = 15_000;
+/** The default of `busy-reply-threshold`, less what the clocks of the nodes may drift. */
+const BUSY_MS = 4950;
+/** A node that has not worked for this long has ended its script. */
+const SCRIPT_GAP_MS = 1000;
+/** The event log shows this much of a word or a reply. */
+const TEXT_MAX = 200;
 const PROBE_EVERY_MS = 500;
 /** The proxy pauses for up to a second between two attempts. So a shard has returned only when it has served for this long. */
 const STEADY_MS = 2000;
@@ -24,8 +33,8 @@ const STEADY_MS = 2000;
  * notices the cluster, the pause between two censuses, the wait for a silent node, and the pause of a command.
  */
 const OTHER_CLUSTER_MS = 14_000;
-/** The proxy cannot tell whether a script or a slow read has stopped its node. So it gives up after two primaries have been replaced. */
-const BLAMED = /may have stopped the node/;
+/** The proxy's error for a command that has been at two silent primaries, and a node's error for a script that does not end. */
+export const BLAMED: RegExp = /may have stopped the node|The script has run for too long/;
 
 interface Shard {
   /** Since when all probes were answered before the next one; null if the last probe was not. */
@@ -46,6 +55,8 @@ interface Shard {
 }
 
 export class Outages implements Observer {
+  /** An endless script runs, so no other command may be blamed. */
+  hasCulprit = false;
   readonly #scene: Scene;
   /** By the slot that clients use. */
   readonly #shards = new Map<number, Shard>();
@@ -55,6 +66,10 @@ export class Outages implements Observer {
   #wasFounded = false;
   #isRefounded = false;
   #isClientLeaving = false;
+  /** The last slow script of any node. */
+  #script = { startMs: 0, endMs: Number.NEGATIVE_INFINITY };
+  /** Until this time, a script has run for longer than {@link BUSY_MS}. */
+  #busyMs = Number.NEGATIVE_INFINITY;
   /** Until this time, the proxy may wait for a cluster whose founding was given up. */
   #refoundedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -92,6 +107,15 @@ export class Outages implements Observer {
 
   dataReplaced(node: SimNode): void {
     this.#emptied.delete(node);
+  }
+
+  /** A slow script takes another step. */
+  scriptWorked(forMs: number): void {
+    const { nowMs } = this.#scene.world;
+    if (nowMs > this.#script.endMs + SCRIPT_GAP_MS) this.#script = { startMs: nowMs, endMs: nowMs };
+    const script = this.#script;
+    script.endMs = Math.max(script.endMs, nowMs) + forMs;
+    if (script.endMs - script.startMs >= BUSY_MS) this.#busyMs = script.endMs + SCRIPT_GAP_MS;
   }
 
   /** A cache has started empty if its leader has deleted its keys for that term. A stale survivor keeps its data id, so members show nothing. */
@@ -152,10 +176,49 @@ export class Outages implements Observer {
   }
 
   /** A client closes its connection. That its commands get no reply then is not the proxy's doing. */
-  leave(line: Pick<Line, 'leave'>): void {
+  leave(line: Pick<Line, 'leave'>, gently = false): void {
+    const wasLeaving = this.#isClientLeaving;
     this.#isClientLeaving = true;
-    line.leave();
-    this.#isClientLeaving = false;
+    line.leave(gently);
+    this.#isClientLeaving = wasLeaving;
+  }
+
+  /** Logs commands. Returns a function that logs and judges their replies. `isHuge`: the reply is too long for a receipt. */
+  awaitReplies(
+    slot: number,
+    commands: Commands,
+    isHuge = false,
+  ): (replies: readonly Reply[] | null) => void {
+    const { world } = this.#scene;
+    const sentMs = world.nowMs;
+    const short = (text: string): string => text.slice(0, TEXT_MAX);
+    const what = (): string => commands.map((words) => words.map(short).join(' ')).join('; ');
+    world.exchanged(null, 'sent', what);
+    return (replies) => {
+      world.exchanged(
+        null,
+        'received',
+        () => `${what()}: ${replies?.map(textOf).map(short) ?? 'nothing'}`,
+      );
+      const isBlocking = commands[0][0] === 'BLPOP';
+      const isLost = isBlocking ? replies === null : replies?.every(isInDoubt);
+      if (isHuge && isLost) world.history.tally.excuse('S8', 'huge-reply');
+      else if (isBlocking) this.judgeWait(slot, sentMs, what, replies);
+      else this.judge(slot, sentMs, what, replies);
+    };
+  }
+
+  /** S14 and S8, for a login or a blocking command. Where another command may get an error, these may only be disconnected. */
+  judgeWait(
+    slot: number,
+    sentMs: number,
+    what: () => string,
+    replies: readonly Reply[] | null,
+  ): void {
+    const [reply] = replies ?? [];
+    if (reply instanceof ReplyError && !this.#isTrue(reply.message, sentMs))
+      this.#fail('S14', `${what()}, sent at ${sentMs} ms, gets '${reply.message}'`);
+    else this.judge(slot, sentMs, what, replies);
   }
 
   /** S8, for the replies to commands that were sent at that time. Null stands for a connection that the proxy has closed. */
@@ -163,28 +226,34 @@ export class Outages implements Observer {
     const { world } = this.#scene;
     const errors = replies?.flat().filter((reply) => reply instanceof ReplyError);
     for (const error of errors?.map(({ message }) => message) ?? [null]) {
-      if (error !== null && this.#isTrue(error)) continue;
-      const exemption = this.#exemptionOf(slot, sentMs, error);
+      if (error !== null && this.#isTrue(error, sentMs)) continue;
+      const isBystander = this.hasCulprit && BLAMED.test(error ?? '');
+      const exemption = isBystander ? null : this.#exemptionOf(slot, sentMs, error);
       if (exemption !== null) {
         world.history.tally.excuse('S8', exemption);
         continue;
       }
       const served = `its shard has last served at ${this.#shardOf(slot).steadyMs} ms`;
       const verdict = `${what()}, sent at ${sentMs} ms, gets '${error ?? 'a closed connection'}', and ${served}`;
-      world.fail(new InvariantError('S8', -1, verdict));
+      this.#fail(isBystander ? 'S15' : 'S8', verdict);
       return;
     }
   }
 
+  #fail(rule: string, verdict: string): void {
+    this.#scene.world.fail(new InvariantError(rule, -1, verdict));
+  }
+
   /** One server gives these errors too. */
-  #isTrue(error: string): boolean {
+  #isTrue(error: string, sentMs: number): boolean {
+    if (/\bBUSY /.test(error)) return this.#busyMs >= sentMs;
     return /\bWRONGTYPE /.test(error) || (/\bOOM /.test(error) && this.#mayBeFull);
   }
 
   #exemptionOf(slot: number, sentMs: number, error: string | null): ExemptionName | null {
     if (this.#isClientLeaving) return 'left-client';
     const hasStoppedTwo = (this.#shardOf(slot).termsMs.at(-2) ?? -1) >= sentMs;
-    if (hasStoppedTwo && BLAMED.test(error ?? '')) return 'stopped-primaries';
+    if (BLAMED.test(error ?? '')) return hasStoppedTwo ? 'stopped-primaries' : null;
     return this.failedPremise(slot, sentMs);
   }
 

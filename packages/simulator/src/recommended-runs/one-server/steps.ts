@@ -6,9 +6,18 @@ import type { Commands } from '../../applications/line.ts';
 import type { Operation } from '../../durable-writes/data-types.ts';
 import { textOf } from '../../judge/replies.ts';
 import type { Dice } from '../../random.ts';
+import { workWords } from '../../workload/scripts.ts';
 
 const SCRIPT = "return redis.call('APPEND', KEYS[1], ARGV[1])";
 const SCRIPT_SHA = '68014bf0cbd405594c3f62158602855af28788cb';
+/** Each step takes {@link WORK_STEP_MS}, and its reads make the node look at its clock. The write comes before or after the steps. */
+const SLOW_SCRIPT = `local length = ARGV[2] == 'first' and redis.call('APPEND', KEYS[1], ARGV[5])
+for step = 1, tonumber(ARGV[1]) do
+  redis.call(ARGV[3], ARGV[4])
+  for i = 1, 5 do redis.call('GETRANGE', KEYS[1], 0, 0) end
+end
+return length or redis.call('APPEND', KEYS[1], ARGV[5])`;
+const WORK_STEP_MS = 20;
 const LETTERS = 'abcdefgh';
 /** The two elements of a queue, as `stateOf` prints them. */
 const BOTH = 'a, b';
@@ -34,6 +43,16 @@ export function get(key: string): Operation {
 
 export function append(key: string, letter: string, words: string[] = ['APPEND', key]): Operation {
   return step([[...words, letter]], true, (state) => [[state + letter, state.length + 1]]);
+}
+
+export function appendByScript(key: string): Operation {
+  return append(key, 'a', ['EVAL', SCRIPT, '1', key]);
+}
+
+export function slowAppend(key: string, forMs: number, dice: Dice): Operation {
+  const count = Math.min(Math.floor(forMs / WORK_STEP_MS), Number.MAX_SAFE_INTEGER);
+  const args = [`${count}`, dice.pick(['first', 'last']), ...workWords(WORK_STEP_MS).map(String)];
+  return append(key, 'a', ['EVAL', SLOW_SCRIPT, '1', key, ...args]);
 }
 
 function increment(key: string): Operation {
