@@ -263,7 +263,13 @@ it('a cluster has more than 10,000 users, and one command deletes them for good'
   const counts = () => site.members.map((i) => site.nodes[i].server.config.users.list().length);
   expect(site.run(1, ALICE)).toBe('OK');
   expect(counts()).toEqual(site.all(10_502));
+  // The table rests between these changes, and each reply still waits for both disks.
+  for (const name of ['bob', 'carol']) {
+    expect(site.run(1, `ACL SETUSER ${name}`)).toBe('OK');
+    for (const node of site.members)
+      expect(site.read(node, 'nodes.conf.users').includes(`"${name}"`)).toBe(true);
+  }
   expect(site.run(1, 'ACL DELUSER', ...names)).toBe(10_500);
   site.advance(SETTLE_MS);
-  expect(counts()).toEqual(site.all(2));
+  expect(counts()).toEqual(site.all(4));
 });

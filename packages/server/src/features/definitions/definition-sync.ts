@@ -360,7 +360,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   #updateAll(): void {
     for (const synced of this.#synced.values()) {
       if (!this.isComparing) synced.recordEdits();
-      synced.update();
+      synced.update(true);
     }
   }
 

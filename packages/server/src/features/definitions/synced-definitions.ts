@@ -18,6 +18,9 @@ const CONFIRM_MS_MAX = 1000;
 /** A definition that could not be loaded is tried again after this time. */
 const RETRY_MS = 10_000;
 const LOGGED_NAMES_MAX = 10;
+/** Loading and saving walk the whole table. A large one rests after that, so that a series of commands shares one walk. */
+const LARGE_TABLE_ENTRIES = 2000;
+const REST_MS_PER_ENTRY = 0.01;
 
 /** What this node knows of its cluster. */
 export interface Membership {
@@ -66,6 +69,7 @@ export class SyncedDefinitions implements SharedDefinitions {
   #savingRevision: number;
   #appliedRevision = -1;
   #appliedMs = 0;
+  #restsUntilMs: number = Number.NEGATIVE_INFINITY;
   #writtenDigest: string;
   #wasAlone: boolean | null = null;
   #hasFailedToSave = false;
@@ -156,7 +160,7 @@ export class SyncedDefinitions implements SharedDefinitions {
     this.followMembership();
     if (membership.isAlone) table.adopt(changes);
     else table.change(changes, Math.floor(host.time.wallMs()));
-    this.#save();
+    if (table.liveCount < LARGE_TABLE_ENTRIES) this.#save();
     wake();
   }
 
@@ -164,7 +168,12 @@ export class SyncedDefinitions implements SharedDefinitions {
   hold(replies: HeldReplies): void {
     const { file, host, wake } = this.#parts;
     const untilMs = host.time.monotonicMs() + CONFIRM_MS_MAX;
-    this.#held.push({ replies, position: file.position, untilMs });
+    const position = file.position + Number(this.table.revision !== this.#savingRevision);
+    this.#held.push({
+      replies,
+      position,
+      untilMs: Math.max(untilMs, this.#restsUntilMs + CONFIRM_MS_MAX),
+    });
     wake();
   }
 
@@ -178,13 +187,18 @@ export class SyncedDefinitions implements SharedDefinitions {
     else if (this.#held.length > 0) wake();
   }
 
-  /** Does whatever is due. */
-  update(): void {
+  /** Does whatever is due. With `isUrgent`, a large table does not rest. */
+  update(isUrgent = false): void {
     const { host, membership } = this.#parts;
     const nowMs = host.time.monotonicMs();
     this.followMembership();
-    this.#apply(nowMs);
-    this.#save();
+    if (isUrgent || nowMs >= this.#restsUntilMs) {
+      const { liveCount, revision } = this.table;
+      const rests = liveCount >= LARGE_TABLE_ENTRIES && revision !== this.#savingRevision;
+      this.#apply(nowMs);
+      this.#save();
+      if (rests) this.#restsUntilMs = host.time.monotonicMs() + REST_MS_PER_ENTRY * liveCount;
+    }
     this.exchange.tick(nowMs, membership.members(), (member) => membership.isReachable(member));
     if (this.#held.length > 0) this.#release(nowMs);
   }
