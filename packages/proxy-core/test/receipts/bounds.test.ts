@@ -210,6 +210,28 @@ describe('at the bound', () => {
     expect(shown(cluster.call(0, 'INFO', 'errorstats'))).not.toContain('TRYAGAIN');
   });
 
+  it('clients keep their turns although each wait ends in a refusal', () => {
+    const scene = durableShard({}, NO_FILES);
+    const { cluster } = scene;
+    const [bystander, ...clients] = writers(scene, 7);
+    cluster.call(0, 'SET', 'page', bytesOf(4_300_000));
+    // The ACK then takes longer than a command may wait.
+    cluster.setDelay(0, 400);
+    const served: number[] = [];
+    for (const client of clients) client.send('GETEX', 'page', 'EX', '1000');
+    bystander.send('INCR', 'n');
+    const hasReply = ({ received }: VirtualClient): boolean => received.length > 0;
+    while (!hasReply(bystander)) {
+      cluster.time.advanceUntil(() => [bystander, ...clients].some(hasReply), 30_000);
+      for (const client of clients.filter(hasReply)) {
+        expect(next(client)).toBe(4_300_000);
+        served.push(clients.indexOf(client));
+        client.send('GETEX', 'page', 'EX', '1000');
+      }
+    }
+    expect([next(bystander), served.slice(0, 6)]).toEqual([1, [0, 1, 2, 3, 4, 5]]);
+  });
+
   it('a write waits for an ACK that arrives behind it', () => {
     const scene = durableShard({}, NO_FILES);
     const link = fullLink(scene, 'a');

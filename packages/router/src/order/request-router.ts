@@ -51,8 +51,8 @@ const MINUS = 0x2d;
 const BLOCKED_MS_MIN = 250;
 /** A request that gets no service for this long has met an outage. Clients give up after a second or so. */
 export const OUTAGE_MS = 500;
-/** Attempts beyond these do not lengthen the delay after a refusal that concerns only the connection. */
-const LINK_ATTEMPTS_COUNTED = 3;
+/** A refusal that concerns only the connection is followed at once. With a delay, new requests would overtake the oldest ones each time. */
+const LINK_ATTEMPTS_COUNTED = 2;
 /** The error for a write whose connection broke. */
 export const LOST = 'ERR connection to the node lost, the command may have been executed';
 const BLAMED = `${LOST}. It is not repeated, because it may have stopped the node`;
