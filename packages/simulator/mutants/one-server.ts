@@ -38,7 +38,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     ],
     options: { incidents: ['stall', 'stall'] },
     foundBy: ['S13'],
-    seedsMean: 3,
+    seedsMean: 4,
   },
   {
     name: 'outage-answers-workers',
@@ -52,7 +52,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     ],
     options: { incidents: ['long-outage'] },
     foundBy: ['S14'],
-    seedsMean: 1,
+    seedsMean: 2,
   },
   {
     name: 'large-job-has-no-receipt',
@@ -66,7 +66,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     ],
     options: { incidents: ['large-replies'] },
     foundBy: ['S8'],
-    seedsMean: 2,
+    seedsMean: 3,
   },
   {
     name: 'full-link-forgets-receipts',
@@ -160,7 +160,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     ],
     options: { faultyMs: 12_000, faults: [{ name: 'paused-primary', everyMs: 3000, options: {} }] },
     foundBy: ['S8'],
-    seedsMean: 2,
+    seedsMean: 3,
   },
   {
     name: 'proxy-leaves-its-worker',
@@ -206,7 +206,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     ],
     options: { incidents: ['crash'] },
     foundBy: ['S10'],
-    seedsMean: 2,
+    seedsMean: 4,
   },
 ];
 
