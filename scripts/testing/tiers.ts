@@ -125,6 +125,7 @@ const FAILOVER = [
   'apps/slotmesh/test/deploy/scenes.test.ts',
   'apps/slotmesh/test/lost-writes/failovers.test.ts',
   'apps/slotmesh/test/rest/failover.test.ts',
+  'apps/slotmesh/test/outages/*.test.ts',
   'apps/slotmesh/test/presets/{operations,overload,read-lease}.test.ts',
   'packages/member/test/examples.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',

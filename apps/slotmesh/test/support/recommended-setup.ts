@@ -9,6 +9,8 @@ import { freePorts } from './free-ports.ts';
 import { Program } from './program.ts';
 
 export const PASSWORD = 'the-password';
+/** The end of the manual's line. */
+export const PROXY_FLAGS = '--pass-login yes --disconnect-on-outage yes';
 const PATIENTLY = { timeoutMs: 60_000 };
 
 export async function logIn(port: number): Promise<RespConnection> {
@@ -42,7 +44,7 @@ export class RecommendedSetup {
   }
 
   /** `endAll` of program.ts ends the processes. */
-  async start(): Promise<void> {
+  async start(...proxyFlags: string[]): Promise<void> {
     const directory = this.#directory;
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, 'password'), PASSWORD, { mode: 0o600 });
@@ -50,10 +52,14 @@ export class RecommendedSetup {
     [this.proxyPort, ...this.ports] = await freePorts(4);
     for (const i of this.ports.keys()) this.startNode(i);
     await this.leader();
-    const line = `proxy --cluster ${this.#addresses} --bind 127.0.0.1 --port ${this.proxyPort} --pass-login yes`;
+    await this.startProxy(this.proxyPort, ...proxyFlags);
+  }
+
+  async startProxy(port: number, ...flags: string[]): Promise<void> {
+    const line = `proxy --cluster ${this.#addresses} --bind 127.0.0.1 --port ${port} ${PROXY_FLAGS}`;
     const env = { ...process.env, REDISCLI_AUTH: PASSWORD };
-    new Program({ directory, env }, ...line.split(' '));
-    await eventually('the proxy serves', () => askAt(this.proxyPort, 'SET', 'a', '1'), PATIENTLY);
+    new Program({ directory: this.#directory, env }, ...line.split(' '), ...flags);
+    await eventually('the proxy serves', () => askAt(port, 'SET', 'a', '1'), PATIENTLY);
   }
 
   startNode(i: number): void {
