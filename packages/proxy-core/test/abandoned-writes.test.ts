@@ -54,6 +54,21 @@ describe.each([
     expect(scene.proxy.core.clientCount).toBe(1);
   });
 
+  it('after a login that has waited for a stall does not repeat the write behind that login', () => {
+    const { scene, client, other } = loggedIn();
+    const leader = scene.cluster.nodes[leaderOf(scene)];
+    scene.cluster.setDelay(leaderOf(scene), 5);
+    leader.pause();
+    send(client, 'AUTH default any', 'SET a abandoned');
+    scene.cluster.advance(1000);
+    leader.resume();
+    // The node refuses the first write after its stall.
+    expect(client.next()).toBe('OK');
+    leave(client);
+    scene.cluster.advance(5000);
+    expect(other.call('GET', 'a')).toBe('first');
+  });
+
   // A reset discards what the proxy has not read.
   const served = OBSTACLES.filter(([, lines]) => name === 'closes' || lines.length < 10);
   it.each(served)('at once still writes behind %s', (_name, lines) => {
@@ -138,6 +153,7 @@ it('a client that has waited through an outage may close at once behind a later 
   scene.cluster.advance(1000);
   leader.resume();
   expect([client.next(), client.next()]).toEqual([1, 'OK']);
+  scene.cluster.advance(1);
   send(client, 'DBSIZE', 'SET a third');
   halfClose(client);
   expect([client.next(), client.next()]).toEqual([1, 'OK']);

@@ -15,7 +15,7 @@ const QUIET_CHECKS = 2;
 /** The session, as its {@link OutageWatch} sees it. */
 export interface WaitingClient {
   readonly proxy: { readonly cluster: Cluster };
-  readonly caller: { readonly outageMs: number };
+  readonly caller: { outageMs: number };
   readonly nowMs: number;
   /** Whether a command that does not block keeps later ones waiting, or may still send requests. */
   readonly waitsForNodes: boolean;
@@ -48,6 +48,15 @@ export class OutageWatch {
       this.#noteOutage();
     }
     return this.#hasWaited;
+  }
+
+  /** Waiting commands are about to be sent. Their requests inherit the wait, because the client may leave before they have run. */
+  passOn(): void {
+    if (!this.hasWaited()) return;
+    const { caller, nowMs } = this.#client;
+    caller.outageMs = Math.max(caller.outageMs, nowMs);
+    // That is no new outage.
+    if (this.#sinceMs !== null) this.#sinceMs = Math.max(this.#sinceMs, nowMs);
   }
 
   #noteOutage(): void {

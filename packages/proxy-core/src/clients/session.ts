@@ -417,6 +417,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     if (this.#isClosed) return;
     this.nowMs = this.proxy.time.monotonicMs();
     if (this.#outage.hasWaited() && this.caller.isGone) this.#abandon();
+    this.#outage.passOn();
     const held = this.#held;
     this.#held = null;
     if (held !== null && !this.#isShutDown && !this.caller.isAbandoned) this.#commands.resume(held);
