@@ -36,7 +36,11 @@ export class WriterFence {
     return {
       release: () => {
         this.#locks.delete(lock);
-        lock.release();
+        try {
+          lock.release();
+        } catch {
+          // A folder that cannot be reached must not stop the server's end. The next server takes over a lock whose holder is dead.
+        }
       },
     };
   }

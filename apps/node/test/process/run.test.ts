@@ -1,7 +1,7 @@
 // A node that runs: its end, its memory of itself, who may talk to it, and what each client may cost.
 
 import { once } from 'node:events';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as connectSocket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -96,7 +96,10 @@ describe('a nodes.conf that cannot be written', () => {
   it('does not keep it from ending', async () => {
     const node = await start(['--save', '']);
     renameSync(node.dir, `${node.dir}-moved`);
+    // A missing folder would be created again.
+    writeFileSync(node.dir, '');
     const { code, stdout } = await node.end();
+    rmSync(node.dir);
     renameSync(`${node.dir}-moved`, node.dir);
     expect(stdout).toContain("# Can't update cluster config file");
     expect(code).toBe(0);

@@ -1,6 +1,14 @@
 // Tests often remove the folder of a server before they stop it. The server then writes its files again, and exits with 0.
 
-import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { ask } from '../../../../scripts/testing/clients/resp-connection.ts';
@@ -13,6 +21,8 @@ import { endAll, Program } from '../support/program.ts';
 afterEach(endAll);
 
 const STORE = '--preset store --memory-limit 512mb';
+/** It ends with an empty word. */
+const ONLY_APPENDS = '--appendonly yes --save ';
 const JOIN = '--join ADDRESS --replicas 0 --slotmesh-durable no --slotmesh-secret-file SECRET';
 
 /** A rename, because the server may create a file during a deletion. The parent goes too. */
@@ -38,7 +48,7 @@ async function withKey(flags: string) {
 it.each([
   [STORE, 'SIGTERM'],
   [STORE, 'SHUTDOWN NOSAVE'],
-  ['--appendonly yes', 'SIGINT'],
+  [ONLY_APPENDS, 'SIGINT'],
   ['--appendonly yes --appendfsync always --aof-use-rdb-preamble no', 'SHUTDOWN'],
   ['--save 3600 1', 'SIGTERM'],
   ['--preset cache --memory-limit 512mb --save 3600 1', 'SHUTDOWN SAVE'],
@@ -71,6 +81,20 @@ it.each([
   await expectReply(id, 'CLUSTER', 'MYID');
   await expectReply('default,shop', 'ACL', 'USERS');
   await expectReply('timeout,900', 'CONFIG', 'GET', 'timeout');
+});
+
+it('a store keeps running if the folder cannot be created, and another server exits with 1', async () => {
+  const [store, other] = await Promise.all([withKey(STORE), withKey(ONLY_APPENDS)]);
+  for (const { dir, server } of [store, other]) {
+    remove(dir);
+    symlinkSync(join(dirname(dir), '../missing/parent'), dirname(dir));
+    server.child.kill();
+  }
+  expect((await other.server.ended).code).toBe(1);
+  await store.server.printed('errors trying to shut down');
+  expect(store.server.stdout).toContain('is gone, and cannot be created again');
+  unlinkSync(dirname(store.dir));
+  expect((await store.server.end()).code).toBe(0);
 });
 
 it('a server without files leaves no folder', async () => {
