@@ -28,8 +28,11 @@ test.each([
 ])('a replica lists a further key, and its primary %s', (_, slots, expected) => {
   const nodes = [nodeOf(0, [], slots), nodeOf(1, ['app:lost'], SlotSet.EMPTY)];
   const broken = [];
-  const world = { nodes, nowMs: 0, liveNodes: () => nodes };
+  const excused = [];
+  const history = { tally: { excuse: (_rule, name) => excused.push(name) } };
+  const world = { nodes, nowMs: 0, liveNodes: () => nodes, history };
   const slot = { keys: { slot: 0, byDatabase: new Map([[0, []]]) } };
   probeReplicas({ world, fail: (rule) => broken.push(rule) }, slot, []);
   expect(broken).toEqual(expected);
+  expect(excused).toEqual(expected.length === 0 ? ['leaving-keys'] : []);
 });
