@@ -209,7 +209,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
       nodes: 3,
       voters: 1,
       appendfsync: 'always',
-      workloads: WRITTEN.workloads,
+      workloads: WRITTEN.workloads ?? [],
     },
     foundBy: ['A13'],
     seedsMean: 2,
