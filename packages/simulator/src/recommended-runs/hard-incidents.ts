@@ -17,8 +17,8 @@ import { BLAMED } from './one-server/outages.ts';
 import * as steps from './one-server/steps.ts';
 import { Workers } from './one-server/workers.ts';
 
-/** Longer than the life of receipts, than `repl-timeout`, and than a ban. */
-const OUTAGE_MS_MAX = 130_000;
+/** The last is longer than the life of receipts, than `repl-timeout`, and than a ban. It is rare, because virtual time costs CPU time. */
+const OUTAGES_MS_MAX = [30_000, 50_000, 130_000];
 /** A script of 10 seconds finishes. The clocks of the nodes differ a little. */
 const SCRIPT_MS_MAX = 9700;
 const BYSTANDERS = 5;
@@ -105,7 +105,7 @@ function* longOutage({ scene, clients, dice }: IncidentParts): Story {
   yield dice.logarithmic(100, 2000);
   const nodes = dice.chance(0.5) ? shard : dice.sample(shard, 2);
   const isFrozen = dice.chance(0.3);
-  const forMs = Math.round(dice.logarithmic(25_000, OUTAGE_MS_MAX));
+  const forMs = Math.round(dice.logarithmic(25_000, dice.pick(OUTAGES_MS_MAX)));
   world.note('incident', `${nodes.length} nodes ${isFrozen ? 'freeze' : 'crash'} for ${forMs} ms`);
   const end = isFrozen ? pauseAll(nodes) : crash(world, nodes, dice);
   yield forMs;
