@@ -3,6 +3,7 @@
 import { ReplyError } from '@slotmesh/resp';
 import { countUp } from '../collections.ts';
 import { firstFault, type Verdict } from '../invariants/invariant.ts';
+import { isFounded } from '../join-runs/pods.ts';
 import { demand } from '../join-runs/rules.ts';
 import type { Dice } from '../random.ts';
 import type { Story } from '../story.ts';
@@ -24,10 +25,12 @@ export function changeSomething({ pods, outcomes }: Scene, dice: Dice): void {
   if (nodes.length === 0) return;
   const [node, number] = [dice.pick(nodes), `${dice.between(1, 1000)}`];
   const user = dice.pick(['shop', 'report']);
+  // Founders that give one user different rules found a cluster that stores no settings, and S11 is about one that does.
+  const password = isFounded(node) ? number : 'first';
   const commands = [
     ['CONFIG', 'SET', 'slotmesh-scope', 'cluster', SETTING, number],
     ['CLUSTER', 'SETTINGS', 'RESET', SETTING],
-    ['ACL', 'SETUSER', user, 'reset', 'on', `>${number}`],
+    ['ACL', 'SETUSER', user, 'reset', 'on', `>${password}`],
     ['ACL', 'DELUSER', user],
   ];
   // Nodes prove themselves by the secret, so they get by with a wrong password.
