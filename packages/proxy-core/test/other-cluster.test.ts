@@ -284,8 +284,12 @@ it.each([
   for (const command of commands) client.send(...command);
   scene.cluster.advance(50);
   network.connect = connect;
-  expect(commands.map(() => shown(client.next())).at(-1)).toMatch(/redirected too often/);
-  expect(commands.map((command) => client.call(...command)).at(-1)).toEqual(reply);
+  // A blocked client is disconnected in place of the error.
+  const blocks = commands[0][0] === 'BLPOP';
+  if (blocks) expect(() => client.next()).toThrow('closed');
+  else expect(commands.map(() => shown(client.next())).at(-1)).toMatch(/redirected too often/);
+  const next = blocks ? scene.connect() : client;
+  expect(commands.map((command) => next.call(...command)).at(-1)).toEqual(reply);
 });
 
 describe('a lone node with all slots among the seeds', () => {

@@ -91,6 +91,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
             task();
           }),
         ),
+      beatMs: () => server.heartbeat.intervalMs,
       slowScripts: server.slowScripts,
       scriptLogged: (level, text) => log[level](text),
     },

@@ -267,6 +267,8 @@ export interface ServerPort {
   purgeMemory(): void;
   /** Runs a task in a later turn, after pending input has been read. A slow script resumes this way. */
   later(task: () => void): void;
+  /** The next tick of the processor is due within this time. @internal */
+  beatMs?(): number;
   /** @internal */
   readonly slowScripts?: SlowScriptPort;
   /** A script has called `redis.log`. The text has a character per byte. */

@@ -15,7 +15,7 @@ const QUIET_CHECKS = 2;
 /** The session, as its {@link OutageWatch} sees it. */
 export interface WaitingClient {
   readonly proxy: { readonly cluster: Cluster };
-  readonly caller: { outageMs: number };
+  readonly caller: { outageMs: number; readonly isGone: boolean };
   readonly nowMs: number;
   /** Whether a command that does not block keeps later ones waiting, or may still send requests. */
   readonly waitsForNodes: boolean;
@@ -99,7 +99,10 @@ export class OutageWatch {
     }
     this.quietChecks++;
     // The router knows only the client's own requests. Others, such as the question for the mode, are the proxy's.
-    if (this.isQuiet && client.proxy.cluster.isInterrupted) this.#noteOutage();
+    // A client that is gone, and has not given up, has closed at once. A stall does not cost it its commands.
+    const { cluster } = client.proxy;
+    if (this.isQuiet && (cluster.isFailing || (!client.caller.isGone && cluster.isStalled)))
+      this.#noteOutage();
     client.waited();
   }
 }

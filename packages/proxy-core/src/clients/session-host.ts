@@ -6,6 +6,7 @@ import type { RuleTable } from '../commands/rule-table.ts';
 import type { SlotLocks } from '../cross-slot/slot-locks.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
+import type { Beats } from '../runtime/beats.ts';
 import type { Log } from '../runtime/host.ts';
 import type { Turn } from '../runtime/turn.ts';
 import type { ModeWatch } from '../single-shard/mode-watch.ts';
@@ -14,6 +15,7 @@ import type { RequestMemory } from './request-window.ts';
 
 export interface SessionHost extends ProxyFacts {
   readonly turn: Turn;
+  readonly beats: Beats;
   readonly log: Log;
   readonly cluster: Cluster;
   readonly modes: ModeWatch;

@@ -4,7 +4,7 @@
 // does the client when it sends faster than the nodes answer, or reads more slowly than they do (`read-ahead.ts`).
 //
 // A client that has closed its connection looks like one that only reads on. Both count as gone: their commands are executed while the
-// shard serves, and not after they have waited for an outage (`outage-watch.ts`).
+// shard serves, and not if the client has given up or they have waited for an outage (`outage-watch.ts`).
 
 import { isUpstashName } from '@slotmesh/command-table/internal';
 import { isOverBudget } from '@slotmesh/machine/internal';
@@ -101,6 +101,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   #isLeaving = false;
   /** Whether the client has sent everything. It may still read. */
   #hasFinished = false;
+  /** The beat of its last reply, or of its input while it was owed none. */
+  #servedBeat = 0;
   /** Whether it gets no further reply. */
   #isCutOff = false;
   /** Whether the connection is closed, and whether the session has ended too. */
@@ -289,6 +291,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.nowMs = this.proxy.time.monotonicMs();
     this.activeMs = this.nowMs;
     this.inputCount++;
+    if (this.caller.unanswered === 0 && !this.isBusy) this.#servedBeat = this.proxy.beats.mark();
     if (this.#isLeaving) return;
     if (this.#isStopped || !this.#mayExecute()) {
       this.#backlog.add(chunk);
@@ -520,6 +523,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   #admitsReply(bytes: number): boolean {
     if (this.#isClosed) return false;
     this.#outage.quietChecks = 0;
+    this.#servedBeat = this.proxy.beats.mark();
     this.window.replied(bytes);
     if (this.#awaitsReplies && this.caller.unanswered === 0) this.continueLater();
     if (this.#isCutOff || this.#isDisconnected) return false;
@@ -551,8 +555,16 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
    * the client has probably left.
    */
   onFinished(): void {
+    this.#noteDeparture();
     this.caller.finish();
     this.#finish();
+  }
+
+  /** A client that goes after it has waited for a reply has given up, and may write a newer value elsewhere. */
+  #noteDeparture(): void {
+    const isOwed = this.caller.unanswered > 0 || this.isBusy;
+    if (this.caller.isGone || !isOwed || !this.proxy.beats.hasWaitedSince(this.#servedBeat)) return;
+    this.#abandon();
   }
 
   #finish(): void {
@@ -567,6 +579,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
       this.#backlog.size > WAITING_INPUT_BYTES_MAX || this.#output.queuedBytes > UNREAD_BYTES_MAX;
     if (reason?.kind === 'closed' || isBehind || this.#commands.blocked.isBlocked) this.leave();
     this.#isDisconnected = true;
+    this.#noteDeparture();
     this.caller.leave();
     if (this.#isLeaving) this.#close();
     else this.#finish();

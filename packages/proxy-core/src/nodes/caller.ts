@@ -77,11 +77,6 @@ export class SharedCaller extends Caller {
     return new SharedCaller(this.links, this.#seat, () => undefined);
   }
 
-  /** Whether its client has disconnected, or may have. */
-  get isGone(): boolean {
-    return this.hasLeft || this.hasFinished;
-  }
-
   /** Whether the router sends none of its further writes. */
   get isAbandoned(): boolean {
     return this.outageMs === Number.POSITIVE_INFINITY;

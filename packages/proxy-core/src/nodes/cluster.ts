@@ -325,11 +325,15 @@ export class Cluster implements LinkHost {
     return shard === undefined ? this.#problems.obstacleOf(this.#settings.cluster) : null;
   }
 
-  /** Whether a request waits for another attempt or for a silent node. The first questions of a proxy that starts do not count. */
-  get isInterrupted(): boolean {
+  /** Whether a request waits for another attempt. The first questions of a proxy that starts do not count. */
+  get isFailing(): boolean {
+    const isStarting = this.#owners.size === 0 && this.obstacleOf(null) === null;
+    return !isStarting && this.#retryMs >= this.time.monotonicMs();
+  }
+
+  /** Whether a request waits for a silent node. */
+  get isStalled(): boolean {
     const nowMs = this.time.monotonicMs();
-    if (this.#owners.size === 0 && this.obstacleOf(null) === null) return false;
-    if (this.#retryMs >= nowMs) return true;
     return this.accesses.all.some(({ links }) => [...links].some((one) => one.hasStalled(nowMs)));
   }
 

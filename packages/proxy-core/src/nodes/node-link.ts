@@ -4,6 +4,9 @@
 // answers, they have not run and cannot be the cause, so they can go to its successor. If it answers, those whose clients have gone are
 // not written. A stalled link sends only empty lines: a machine that has restarted answers them with a reset.
 //
+// A client that writes and closes at once keeps its write through a stall. Such writes go first afterwards, so that no later write of the
+// same application overtakes them through another proxy.
+//
 // A side link carries requests at which the node may close the connection (`shared-links.ts`). It begins with PING, so that a node which
 // refuses one request differs from an address that closes every connection.
 
@@ -34,6 +37,8 @@ const READWRITE: Uint8Array = encodeCommand(['READWRITE']);
 const READONLY: Uint8Array = encodeCommand(['READONLY']);
 /** How long a node has to close its side of a connection that was half-closed. */
 const HALF_CLOSED_MS_MAX = 1_000;
+/** How long the other requests wait for the writes of clients that have gone. */
+const HEAD_START_MS = 50;
 /** Longer requests and replies are passed on without a copy. */
 const COPIED_BYTES_MAX = 256 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
@@ -78,6 +83,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #writes = 0;
   /** Requests that wait until the link flows. They follow those of the queue. */
   #held: PendingRequest[] = [];
+  /** While it runs, only the requests of clients that have gone are written. */
+  #headStart: Timer | null = null;
   readonly #receipts: LinkReceipts;
 
   constructor(
@@ -175,12 +182,26 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       if (this.hasStalled(nowMs)) this.#state = 'stalled';
     }
     this.isOnlyAsked = isAsking && this.isOnlyAsked !== false;
-    const mayWrite = this.#held.length === 0 && this.#mayWrite && !this.#opens(request);
-    if (mayWrite) this.#writeRequest(request as PendingRequest);
+    const isNext = this.#held.length === 0 && this.#mayWrite && !this.#yields(request);
+    if (isNext && !this.#opens(request)) this.#writeRequest(request as PendingRequest);
     else {
       this.scripts.remember(request);
       this.#held.push(request as PendingRequest);
     }
+  }
+
+  #yields({ client }: RoutedRequest): boolean {
+    return this.#headStart !== null && !client.isGone;
+  }
+
+  /** A link without an observer has one client, or carries no writes. */
+  #giveHeadStart(): void {
+    if (this.#observer === null) return;
+    this.#headStart?.cancel();
+    this.#headStart = this.#host.time.after(HEAD_START_MS, () => {
+      this.#headStart = null;
+      if (this.#mayWrite) this.#release(this.#host.time.monotonicMs(), false);
+    });
   }
 
   /** Writes OPEN if the request needs it. The request then has to wait. */
@@ -208,17 +229,21 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #release(nowMs: number, hasOpened: boolean): void {
     const { router } = this.#host;
     const held = this.#held;
+    // A write that the node has refused after a stall is older than those that were held meanwhile.
+    if (this.#headStart !== null) held.sort((a, b) => a.sinceMs - b.sinceMs);
     const returned: PendingRequest[] = [];
+    const kept: PendingRequest[] = [];
     let i = 0;
     for (; i < held.length && this.#mayWrite; i++) {
       const request = held[i];
       if (request.isAbandoned) router.suspend(request);
       // The request would overtake an earlier one of its client, which was refused or is given back.
       if (request.lane.isInterrupted) returned.push(request);
+      else if (this.#yields(request)) kept.push(request);
       else if (hasOpened || !this.#opens(request)) this.#writeRequest(request);
       else break;
     }
-    this.#held = held.slice(i);
+    this.#held = kept.concat(held.slice(i));
     for (const request of returned) router.takeBack(nowMs, request);
   }
 
@@ -283,9 +308,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   /** The node has shown a sign of life. */
   #heard(nowMs: number): void {
-    if (this.hasStalled(nowMs)) {
-      for (const request of this.#unanswered()) this.#host.router.noteOutage(nowMs, request);
-    }
+    if (this.hasStalled(nowMs)) this.#giveHeadStart();
     this.activeMs = nowMs;
     if (this.#state === 'stalled') this.#state = 'flowing';
   }
@@ -333,7 +356,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   #opened(bytes: Uint8Array, start: number, end: number): void {
+    const hadTicket = this.#receipts.ticket !== null;
     this.#receipts.opened(bytes, start, end);
+    // The node may have stalled while this link was idle.
+    if (hadTicket && this.#receipts.ticket !== null) this.#giveHeadStart();
     this.#host.health.noteDurable(this.node, this.#receipts.isDurable);
     this.#state = 'flowing';
   }
@@ -408,6 +434,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#state = 'closed';
     this.#connection.destroy();
     this.#halfClosed?.timer.cancel();
+    this.#headStart?.cancel();
     const nowMs = this.#host.time.monotonicMs();
     const silentSinceMs = this.hasStalled(nowMs) ? this.activeMs : null;
     const isAlone = this.#isSide && this.#requests.requests().length === 1;

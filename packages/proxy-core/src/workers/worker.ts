@@ -21,6 +21,7 @@ import { takeForwarded } from '../pubsub/invalidations.ts';
 import { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
 import { SubscriberLimit } from '../pubsub/subscriber-limit.ts';
 import { TrackingTable } from '../pubsub/tracking-table.ts';
+import { Beats } from '../runtime/beats.ts';
 import type { Connection, ConnectionHandler, HostTime, Log, ProxyHost } from '../runtime/host.ts';
 import type { Peers } from '../runtime/peers.ts';
 import { startTask, type Task, waitFor } from '../runtime/task.ts';
@@ -65,6 +66,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly cluster: Cluster;
   readonly modes: ModeWatch;
   readonly prefixedKeys: PrefixedKeys;
+  readonly beats: Beats;
   readonly accounts: Accounts;
   readonly scripts: GuardedScripts;
   readonly tracking: TrackingTable;
@@ -106,6 +108,7 @@ class Worker implements SessionHost, ProxyCore {
     this.tracking = new TrackingTable(this.cluster, this.budget, (key) =>
       plainNameOf(key, this.modes.current.emulatesDatabases),
     );
+    this.beats = new Beats(this.time);
     this.accounts = new Accounts(this.cluster, log, settings.retrySeconds * 1000);
   }
 
@@ -215,6 +218,7 @@ class Worker implements SessionHost, ProxyCore {
     this.cluster.stop();
     yield* this.#left(LAST_ERRORS_TIMEOUT_MS);
     for (const { connection } of this.#sessions) connection.destroy();
+    this.beats.stop();
   }
 
   /** Ends when all clients have left, or after a time. */

@@ -81,6 +81,23 @@ describe.each(Object.entries(OUTAGES))('when %s', (_name, begin) => {
   });
 });
 
+it.each(Object.entries(WRITES))('%s does not outlast a client with a short timeout', (_, lines) => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const [impatient, later] = [scene.connect(), scene.connect(cluster.startProxy({}))];
+  for (const client of [later, impatient]) client.call('SET', 'k', '0');
+  cluster.nodes[0].pause();
+  sendLines(scene, later, ['INCR n']);
+  sendLines(scene, impatient, lines);
+  cluster.advance(200);
+  impatient.connection.halfClose();
+  sendLines(scene, later, ['SET k new']);
+  cluster.nodes[0].resume();
+  expect([later.next(), later.next()]).toEqual([1, 'OK']);
+  cluster.advance(1000);
+  expect(later.call('GET', 'k')).toBe('new');
+});
+
 describe('a client that writes and leaves at once', () => {
   const writeAndLeave = (scene, line) => {
     const client = scene.connect();
@@ -90,6 +107,34 @@ describe('a client that writes and leaves at once', () => {
     client.connection.destroy();
     scene.cluster.advance(1000);
   };
+
+  describe.each(['the primary freezes, and resumes', 'the primary pauses its clients'])(
+    'when %s',
+    (outage) => {
+      it.each([
+        ['resets', 'destroy'],
+        ['half-closes', 'halfClose'],
+      ])('and %s keeps its write, which precedes a later one at another proxy', (_how, leave) => {
+        const scene = durableShard();
+        const { cluster } = scene;
+        const later = scene.connect(cluster.startProxy({}));
+        const senders = [scene.connect(), scene.connect()];
+        for (const client of [later, ...senders]) client.call('DEL', 'list');
+        const end = OUTAGES[outage](scene);
+        // The other proxy's link is the first that the node reads.
+        sendLines(scene, later, ['INCR n']);
+        for (const [i, client] of senders.entries()) {
+          sendLines(scene, client, [`RPUSH list ${i}`]);
+          client.connection[leave]();
+          cluster.advance(700);
+        }
+        sendLines(scene, later, ['RPUSH list later']);
+        end();
+        expect([later.next(), later.next()]).toEqual([1, 3]);
+        expect(later.call('LRANGE', 'list', '0', '-1')).toEqual(['0', '1', 'later']);
+      });
+    },
+  );
 
   it('is served on a link that an earlier stall has fenced', () => {
     const scene = durableShard();

@@ -28,6 +28,11 @@ export class RoutedClient extends ReplyQueue {
   #lane: Lane | null = null;
   readonly #lanes: Map<number, Lane> = new Map();
 
+  /** Whether the client has disconnected, or may have. @internal */
+  get isGone(): boolean {
+    return this.hasLeft || this.hasFinished;
+  }
+
   /** The lane of a slot. Only for the router. */
   laneOf(slot: number): Lane {
     if (this.#lane?.slot === slot) return this.#lane;

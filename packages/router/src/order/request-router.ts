@@ -228,9 +228,7 @@ export class RequestRouter {
     pending.lane.inFlight--;
     pending.attempts = Math.min(pending.attempts, LINK_ATTEMPTS_COUNTED);
     forgetAttemptsIfBlocked(nowMs, pending);
-    // The reason `ask` has the delays of a redirection, and does not renew the patience after an outage.
-    pending.wasUnserved = false;
-    if (!this.#postpone(nowMs, pending, 'ask')) this.#answer(pending, bytes, start, end);
+    if (!this.#postpone(nowMs, pending, 'link')) this.#answer(pending, bytes, start, end);
     this.#advance(nowMs, pending.lane);
   }
 
@@ -328,17 +326,12 @@ export class RequestRouter {
     this.#advance(nowMs, lane);
   }
 
-  /** The request waits for an outage, as do all that its client has sent so far. @internal */
-  noteOutage(nowMs: number, { client }: RoutedRequest): void {
-    client.outageMs = Math.max(client.outageMs, nowMs);
-  }
-
   /** The connection of a request broke, and these are all the facts. Settle the requests of a lane in their order. @internal */
   settle(nowMs: number, lostRequest: RoutedRequest, loss: Loss): void {
     const request = lostRequest as PendingRequest;
     const { lane, isRead, command } = request;
     if (loss.effect !== 'unsent') forgetAttemptsIfBlocked(nowMs, request);
-    this.noteOutage(nowMs, request);
+    noteOutage(nowMs, request);
     request.losses = [...request.losses, loss];
     const hazard = command === null ? request.hazard : hazardOf(command);
     const { isAbandoned, losses } = request;
@@ -478,18 +471,18 @@ export class RequestRouter {
   }
 
   /** Interrupts the lane until the request can be sent again. Returns false if it should not be. */
-  #postpone(nowMs: number, request: PendingRequest, reason: RetryReason): boolean {
+  #postpone(nowMs: number, request: PendingRequest, reason: RetryReason | 'link'): boolean {
     const { lane, attempts, sinceMs } = request;
     // Requests that queue behind a refused one share its patience. Otherwise each would wait for the whole time.
     lane.stuckSinceMs ??= nowMs;
     const isRedirection = reason === 'moved' || reason === 'ask';
     // A redirection that ends an outage names the node that serves the slot now. It is followed however late it comes.
     const isRecovery = isRedirection && request.wasUnserved;
-    request.wasUnserved = !isRedirection;
+    request.wasUnserved = !isRedirection && reason !== 'link';
     const waitedMs = isRecovery ? 0 : nowMs - Math.max(sinceMs, lane.stuckSinceMs);
-    const isServed = isRedirection || reason === 'tryAgain';
-    if (!isServed || waitedMs > OUTAGE_MS) this.noteOutage(nowMs, request);
-    const delayMs = this.#retries.delayMs(reason, attempts, waitedMs);
+    const isMoving = isRedirection || reason === 'tryAgain';
+    if (reason !== 'link' && (!isMoving || waitedMs > OUTAGE_MS)) noteOutage(nowMs, request);
+    const delayMs = this.#retries.delayMs(reason === 'link' ? 'ask' : reason, attempts, waitedMs);
     if (delayMs === null) return false;
     request.needsPrimary = true;
     lane.isInterrupted = true;
@@ -525,6 +518,11 @@ export class RequestRouter {
     if (request.onReply === null) request.answer(bytes, start, end);
     else request.onReply(bytes, start, end);
   }
+}
+
+/** The request waits for an outage, as do all that its client has sent so far. */
+function noteOutage(nowMs: number, { client }: PendingRequest): void {
+  client.outageMs = Math.max(client.outageMs, nowMs);
 }
 
 /** The facts that a caller has without receipts and without asking the node. */

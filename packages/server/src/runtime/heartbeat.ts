@@ -14,6 +14,8 @@ const IDLE_AFTER_BEATS = 30;
 export class Heartbeat {
   /** DEBUG PAUSE-CRON: no listener is called. */
   isPaused = false;
+  /** The time between the last beat or event and the next beat. */
+  intervalMs: number = BUSY_INTERVAL_MS;
   readonly #time: HostTime;
   readonly #guard: Guard;
   readonly #idleIntervalMs: () => number;
@@ -64,7 +66,8 @@ export class Heartbeat {
 
   #schedule(): void {
     const intervalMs = this.#isIdle ? this.#idleIntervalMs() : BUSY_INTERVAL_MS;
-    this.#timer = this.#time.after(Math.max(intervalMs, BUSY_INTERVAL_MS), () => this.#beat());
+    this.intervalMs = Math.max(intervalMs, BUSY_INTERVAL_MS);
+    this.#timer = this.#time.after(this.intervalMs, () => this.#beat());
   }
 
   #beat(): void {

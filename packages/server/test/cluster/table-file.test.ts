@@ -115,7 +115,7 @@ describe('TableFile', () => {
     expect(open).not.toThrow();
   });
 
-  it('gives up when it is closed', () => {
+  it('tries once more when it is closed, and then gives up', () => {
     const { time, files, file } = tableFile();
     files.failure = DISK_FULL;
     file.save();
@@ -124,8 +124,9 @@ describe('TableFile', () => {
     file.close(true, () => {
       isClosed = true;
     });
+    time.advance(0);
     expect(isClosed).toBe(true);
     time.advance(60_000);
-    expect(files.writes).toBe(1);
+    expect(files.writes).toBe(2);
   });
 });

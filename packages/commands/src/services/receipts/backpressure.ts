@@ -21,7 +21,7 @@ import { PROXY_BYTES_MAX } from './limits.ts';
 
 /** A link with fewer unacknowledged bytes does not count, because its proxy acknowledges those only with a later command. */
 const UNCOUNTED_BYTES_MAX = 48 * 1024;
-/** As long as a gap that `stall-fence.ts` takes for a stall. */
+/** Shorter than the usual timeouts of clients. */
 const WAIT_US_MAX = 600_000;
 /** For the commands that wait on one link, with {@link KEPT_OVERHEAD_BYTES} for the objects of each. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;

@@ -132,8 +132,9 @@ export class Receipts {
   }
 
   #lookForStall(): void {
-    const { pause, availability, nowMs } = this.#parts;
-    if (pause.mode === null && !availability.isBusy) this.#stalls.look(nowMs);
+    const { pause, availability, nowMs, ports } = this.#parts;
+    if (pause.mode !== null || availability.isBusy) return;
+    this.#stalls.look(nowMs, ports.server.beatMs?.() ?? Number.POSITIVE_INFINITY);
   }
 
   /** A command of a link is refused with this error. */

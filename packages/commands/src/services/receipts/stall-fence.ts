@@ -9,8 +9,8 @@
 
 import type { ReceiptState } from '../../sessions/receipt-state.ts';
 
-/** A longer time without a beat or a write is a stall. An idle node has a beat every 500 ms. */
-const GAP_MS_MAX = 600;
+/** A node has stalled if a beat comes this much too late, and no write has run meanwhile. */
+const LATE_MS_MAX = 100;
 /** What a stall adds to the time of service. */
 const STALL_WORTH_MS = 100;
 /** A link that was fenced before its first write is spared for this much service, or a series of slow commands would keep all writes out. */
@@ -18,18 +18,20 @@ const SPARED_MS = 500;
 
 export class StallFence {
   #lookedMs = Number.NaN;
+  #gapMsMax = 0;
   /** For how long the node has run writes. Links and stalls are ordered by this time. */
   #servedMs = 0;
   #lastStallMs = -1;
 
-  /** To be called at each beat and before each write of a link, unless writes are paused. */
-  look(nowMs: number): void {
+  /** To be called at each beat and before each write of a link, unless writes are paused. The next beat comes within `beatMs`. */
+  look(nowMs: number, beatMs: number): void {
     const gapMs = nowMs - this.#lookedMs;
     this.#lookedMs = nowMs;
-    if (gapMs > GAP_MS_MAX) {
+    if (gapMs > this.#gapMsMax) {
       this.#servedMs += STALL_WORTH_MS;
       this.#lastStallMs = this.#servedMs;
     } else if (gapMs > 0) this.#servedMs += gapMs;
+    this.#gapMsMax = beatMs + LATE_MS_MAX;
   }
 
   /** The `sparedUntilMs` of a link that opens now. `former` is the state that its connection had before. */
