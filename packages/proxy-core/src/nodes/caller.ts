@@ -96,6 +96,7 @@ export class SharedCaller extends Caller {
 
   /** The client is gone, and all that is still to be sent for it has waited for an outage. */
   abandon(): void {
+    if (!this.isAbandoned) for (const link of this.links) link.recall();
     this.outageMs = Number.POSITIVE_INFINITY;
     this.#informAll();
   }

@@ -50,6 +50,7 @@ export class LinkReceipts {
   #sent = 0;
   #answered = 0;
   #acknowledged = 0;
+  #recalled = 0;
   /** Since `#urgentUpTo` was set. */
   #receivedBytes = 0;
   /** The replies up to this number are acknowledged at once. Their notes may have long replies to earlier commands. */
@@ -85,6 +86,7 @@ export class LinkReceipts {
     this.#sent = 0;
     this.#answered = 0;
     this.#acknowledged = 0;
+    this.#recalled = 0;
     this.#urgentUpTo = 0;
     this.#owesName = this.ticket !== null;
     if (this.ticket !== null && !PROXY_NAMES.has(this.#proxy))
@@ -127,6 +129,15 @@ export class LinkReceipts {
   /** The ACK that cannot wait for the next write, or null. To be called after the replies that have arrived together. */
   urgentAcknowledgement(): Uint8Array | null {
     return this.#state === 'opening' ? null : this.#dueAcknowledgement();
+  }
+
+  /** The ACK that makes the node refuse the writes that wait at its bound. Null if none can wait there since the last one. */
+  recall(): Uint8Array | null {
+    const isInFlight = this.#sent > Math.max(this.#answered, this.#recalled);
+    if (this.ticket === null || this.#state === 'opening' || !isInFlight) return null;
+    this.#recalled = this.#sent;
+    // A node of 0.7.0 ignores the last word.
+    return encodeCommand([...this.#acknowledge(), 'RECALL']);
   }
 
   #dueAcknowledgement(): Uint8Array | null {

@@ -168,6 +168,12 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#output.append(EMPTY_LINE, 0, EMPTY_LINE.length);
   }
 
+  /** A client has given up. Its write may be waiting in the node. */
+  recall(): void {
+    const recall = this.#receipts.recall();
+    if (recall !== null) this.#output.append(recall, 0, recall.length);
+  }
+
   /** See `RouterEffects.send`. */
   send(request: RoutedRequest, isAsking: boolean): void {
     const isIdle = this.waiting === 0;

@@ -5,7 +5,7 @@
 
 import type { HostTime, Timer } from './host.ts';
 
-const BEAT_MS = 100;
+const BEAT_MS = 40;
 /** Between two beats the process has read all its connections. */
 const WAITED_BEATS = 2;
 
@@ -27,7 +27,7 @@ export class Beats {
     return this.#count;
   }
 
-  /** False for at least 100 ms after the mark, and true after 200 ms in which the process has run. */
+  /** False for at least 40 ms after the mark, and true after 80 ms in which the process has run. */
   hasWaitedSince(mark: number): boolean {
     return this.#count - mark >= WAITED_BEATS;
   }

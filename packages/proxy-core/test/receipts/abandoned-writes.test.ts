@@ -124,7 +124,8 @@ describe('a client that writes and leaves at once', () => {
         // The other proxy's link is the first that the node reads.
         sendLines(scene, later, ['INCR n']);
         for (const [i, client] of senders.entries()) {
-          sendLines(scene, client, [`RPUSH list ${i}`]);
+          client.send('RPUSH', 'list', `${i}`);
+          cluster.advance(10);
           client.connection[leave]();
           cluster.advance(700);
         }

@@ -326,3 +326,22 @@ it('a proxy that acknowledges only before its commands never waits', () => {
   cluster.advance(100);
   expect(link.received.map(brief)).toEqual(Array(10).fill(MIB));
 });
+
+it('a write that waits at the bound does not outlive a client that gives up', () => {
+  const scene = durableShard({}, NO_FILES);
+  const { cluster } = scene;
+  const [later] = writers(scene, 1, cluster.startProxy({}));
+  const [impatient, ...poppers] = writers(scene, 7);
+  for (const _ of poppers) later.call('RPUSH', 'jobs', bytesOf(5 * MIB));
+  // Each pop needs a round trip for its ACK.
+  cluster.setDelay(0, 1);
+  for (const popper of poppers) popper.send('LPOP', 'jobs');
+  cluster.advance(1);
+  impatient.send('SET', 'k', 'old');
+  cluster.advance(100);
+  impatient.connection.halfClose();
+  expect(later.call('SET', 'k', 'new')).toBe('OK');
+  expect(poppers.map(next)).toEqual(poppers.map(() => 5 * MIB));
+  cluster.advance(1000);
+  expect(later.call('GET', 'k')).toBe('new');
+});

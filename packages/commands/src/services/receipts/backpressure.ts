@@ -7,6 +7,7 @@
 // them counts at once.
 //
 // A wait is short, because the client of a waiting write may leave. After it the link is fenced, and the proxy repeats the refused writes.
+// A proxy that sees such a client give up ends the wait at once, with RECALL.
 // A proxy that does not name itself sends no ACK without a command. Its links never wait, and only the table's limits bound them.
 
 import { RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
@@ -110,6 +111,7 @@ export class Backpressure {
     state.keptBytes = kept.length === 1 ? 0 : state.keptBytes + weightOf(kept[kept.length - 1]);
     if (state.isWaiting && state.keptBytes > KEPT_BYTES_MAX) state.isFenced = true;
     const isAck = args.count >= 3 && isWord(args, 0, RECEIPTS_COMMAND) && isWord(args, 1, 'ACK');
+    if (isAck && args.count === 4 && isWord(args, 3, 'RECALL')) state.isFenced = true;
     const number = isAck ? integerOf(args, 2) : 0;
     return typeof number === 'number' ? number : 0;
   }
