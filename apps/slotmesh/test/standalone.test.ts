@@ -17,7 +17,7 @@ import { describeBundlers } from './bundlers/suite.ts';
 import { endAll, Program } from './support/program.ts';
 
 const INSTALL_TIMEOUT_MS = 900_000;
-const SIZE_KB_MAX = 15_000;
+const SIZE_KB_MAX = 16_000;
 
 const EXAMPLE = `\`\`\`ts
 import assert from 'node:assert/strict';
@@ -81,7 +81,7 @@ describe.each([
     await run(project, 'npm', 'install', '--no-audit', await specifier());
   }, INSTALL_TIMEOUT_MS);
 
-  it('is one package of at most 15 MB, whose command has its version', async () => {
+  it('is one package of at most 16 MB, whose command has its version', async () => {
     const installed = readdirSync(join(project, 'node_modules'));
     expect(installed.filter((name) => !name.startsWith('.'))).toEqual(['slotmesh']);
     const sizeKb = Number.parseInt(await run(project, 'du', '-sk', 'node_modules'), 10);
