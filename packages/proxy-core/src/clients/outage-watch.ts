@@ -3,19 +3,25 @@
 // Their client may give up meanwhile, and write a newer value on another connection. So they are not sent after it has left. A long
 // wait alone does not count, because a client may send a slow KEYS and a write, and then only read. A node must be failing too.
 
+import type { ReplyMode } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { repeat } from '../runtime/alarm.ts';
+import type { Beats } from '../runtime/beats.ts';
 import type { Timer } from '../runtime/host.ts';
 import type { Backlog } from './backlog.ts';
 
 const CHECK_INTERVAL_MS = 250;
 /** A client without a reply at this many checks in a row is kept waiting. */
 const QUIET_CHECKS = 2;
+/** So much input at a time shows that the client is still sending a batch, and does not wait yet. */
+const BATCH_BYTES_MIN = 16 * 1024;
 
 /** The session, as its {@link OutageWatch} sees it. */
 export interface WaitingClient {
-  readonly proxy: { readonly cluster: Cluster };
-  readonly caller: { outageMs: number; readonly isGone: boolean };
+  readonly proxy: { readonly cluster: Cluster; readonly beats: Beats };
+  readonly caller: { outageMs: number; readonly isGone: boolean; readonly unanswered: number };
+  readonly isBusy: boolean;
+  readonly replyMode: ReplyMode;
   readonly nowMs: number;
   /** Whether a command that does not block keeps later ones waiting, or may still send requests. */
   readonly waitsForNodes: boolean;
@@ -24,8 +30,10 @@ export interface WaitingClient {
 }
 
 export class OutageWatch {
-  /** The checks since the client's last reply. Set it to 0 at each reply. */
+  /** The checks since the client's last reply. */
   quietChecks = 0;
+  /** The beat since which the client waits. Null while its connection is not read, because it may have closed long ago. */
+  #waitBeat: number | null = 0;
   readonly #client: WaitingClient;
   readonly #backlog: Backlog;
   #hasWaited = false;
@@ -38,6 +46,36 @@ export class OutageWatch {
   constructor(client: WaitingClient, backlog: Backlog) {
     this.#client = client;
     this.#backlog = backlog;
+  }
+
+  /** Whether the client is connected, and has waited for a reply. If it goes now, it has given up, and may write a newer value elsewhere. */
+  get isKeptWaiting(): boolean {
+    const { caller, proxy, replyMode } = this.#client;
+    const beat = replyMode === 'off' ? null : this.#waitBeat;
+    return !caller.isGone && this.#isOwed && beat !== null && proxy.beats.hasWaitedSince(beat);
+  }
+
+  get #isOwed(): boolean {
+    return this.#client.caller.unanswered > 0 || this.#client.isBusy;
+  }
+
+  /** Input has arrived, of which this many bytes have to wait. */
+  received(waitingBytes: number): void {
+    if (!this.#isOwed || waitingBytes >= BATCH_BYTES_MIN) this.#beginWait();
+  }
+
+  replied(): void {
+    this.quietChecks = 0;
+    this.#beginWait();
+  }
+
+  #beginWait(): void {
+    if (this.#waitBeat !== null) this.#waitBeat = this.#client.proxy.beats.mark();
+  }
+
+  /** The session stops reading its connection, or reads on. */
+  setPaused(isPaused: boolean): void {
+    this.#waitBeat = isPaused ? null : this.#client.proxy.beats.mark();
   }
 
   /** Whether the next command has waited for an outage. */
@@ -101,7 +139,7 @@ export class OutageWatch {
     // The router knows only the client's own requests. Others, such as the question for the mode, are the proxy's.
     // A client that is gone, and has not given up, has closed at once. A stall does not cost it its commands.
     const { cluster } = client.proxy;
-    if (this.isQuiet && (cluster.isFailing || (!client.caller.isGone && cluster.isStalled)))
+    if (this.isQuiet && (cluster.isFailing || (this.isKeptWaiting && cluster.isStalled)))
       this.#noteOutage();
     client.waited();
   }

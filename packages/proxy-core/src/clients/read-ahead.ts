@@ -37,6 +37,7 @@ export class ReadAhead {
     const isPaused = isStopped && !this.#readsOn(isWaiting);
     if (isPaused === this.#isPaused) return;
     this.#isPaused = isPaused;
+    this.#waits.outage.setPaused(isPaused);
     if (isPaused) this.#connection.pause();
     else this.#connection.resume();
   }

@@ -25,11 +25,12 @@ import { copyArguments, sizeOf } from '../protocol/arguments.ts';
 import { errorReply, takeAll } from '../protocol/merge-replies.ts';
 import type { Tracker } from '../pubsub/tracker.ts';
 import { UnreadMessages } from '../pubsub/unread-messages.ts';
+import { WAKING_MS } from '../runtime/beats.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import { ClientMemory } from '../runtime/client-memory.ts';
 import type { Connection, ConnectionHandler } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
-import { startTask, type Task } from '../runtime/task.ts';
+import { delay, startTask, type Task } from '../runtime/task.ts';
 import type { TurnTask } from '../runtime/turn.ts';
 import { needsLogin } from '../settings/settings.ts';
 import { type Mode, ONLY_SLOT } from '../single-shard/mode.ts';
@@ -101,8 +102,6 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   #isLeaving = false;
   /** Whether the client has sent everything. It may still read. */
   #hasFinished = false;
-  /** The beat of its last reply, or of its input while it was owed none. */
-  #servedBeat = 0;
   /** Whether it gets no further reply. */
   #isCutOff = false;
   /** Whether the connection is closed, and whether the session has ended too. */
@@ -225,8 +224,12 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   /** The client's commands wait until a node has said which of the names are users. */
   logInByCertificate(names: readonly string[]): void {
+    this.#waitFor(this.identity.logInByCertificate(names));
+  }
+
+  #waitFor(task: Task<void>): void {
     this.isBusy = true;
-    startTask(this.proxy.turn, this.identity.logInByCertificate(names), () => {
+    startTask(this.proxy.turn, task, () => {
       this.isBusy = false;
       this.continueLater();
     });
@@ -291,8 +294,11 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.nowMs = this.proxy.time.monotonicMs();
     this.activeMs = this.nowMs;
     this.inputCount++;
-    if (this.caller.unanswered === 0 && !this.isBusy) this.#servedBeat = this.proxy.beats.mark();
+    const isOld = this.proxy.beats.isWaking(this.nowMs);
+    this.#outage.received(this.#isStopped ? chunk.length : 0);
     if (this.#isLeaving) return;
+    // The end of the connection may follow.
+    if (isOld && !this.#isStopped && this.#mayExecute()) this.#waitFor(delay(WAKING_MS));
     if (this.#isStopped || !this.#mayExecute()) {
       this.#backlog.add(chunk);
       this.#isStopped = true;
@@ -522,8 +528,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   /** Notes a reply of this size. Returns whether the client gets it. */
   #admitsReply(bytes: number): boolean {
     if (this.#isClosed) return false;
-    this.#outage.quietChecks = 0;
-    this.#servedBeat = this.proxy.beats.mark();
+    this.#outage.replied();
     this.window.replied(bytes);
     if (this.#awaitsReplies && this.caller.unanswered === 0) this.continueLater();
     if (this.#isCutOff || this.#isDisconnected) return false;
@@ -555,16 +560,9 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
    * the client has probably left.
    */
   onFinished(): void {
-    this.#noteDeparture();
+    if (this.#outage.isKeptWaiting) this.#abandon();
     this.caller.finish();
     this.#finish();
-  }
-
-  /** A client that goes after it has waited for a reply has given up, and may write a newer value elsewhere. */
-  #noteDeparture(): void {
-    const isOwed = this.caller.unanswered > 0 || this.isBusy;
-    if (this.caller.isGone || !isOwed || !this.proxy.beats.hasWaitedSince(this.#servedBeat)) return;
-    this.#abandon();
   }
 
   #finish(): void {
@@ -579,7 +577,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
       this.#backlog.size > WAITING_INPUT_BYTES_MAX || this.#output.queuedBytes > UNREAD_BYTES_MAX;
     if (reason?.kind === 'closed' || isBehind || this.#commands.blocked.isBlocked) this.leave();
     this.#isDisconnected = true;
-    this.#noteDeparture();
+    if (this.#outage.isKeptWaiting) this.#abandon();
     this.caller.leave();
     if (this.#isLeaving) this.#close();
     else this.#finish();

@@ -149,6 +149,7 @@ class Worker implements SessionHost, ProxyCore {
 
   start(port: number): void {
     this.port = port;
+    this.beats.start();
     this.cluster.start();
     if (this.peers !== null) this.subscriberLimit.learnFrom(this.peers);
   }

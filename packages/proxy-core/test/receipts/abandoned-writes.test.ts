@@ -1,5 +1,6 @@
 // The write of a client that has given up never replaces a later, acknowledged one.
 
+import { encodeCommands } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
 import { durableShard, heal, leaderOf, sendLines } from '../support/durable-shard.ts';
 import { VirtualProxy } from '../support/virtual-proxy.ts';
@@ -98,6 +99,25 @@ it.each(Object.entries(WRITES))('%s does not outlast a client with a short timeo
   expect(later.call('GET', 'k')).toBe('new');
 });
 
+it('a frozen proxy drops the writes of clients that have left meanwhile, and serves the others', () => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const later = scene.connect(cluster.startProxy({}));
+  const [impatient, patient] = [scene.connect(), scene.connect()];
+  for (const client of [later, impatient, patient]) client.call('SET', 'k', '0');
+  scene.proxy.process.pause();
+  const newcomer = scene.connect();
+  for (const client of [impatient, newcomer]) sendLines(scene, client, ['SET k old']);
+  sendLines(scene, patient, ['INCR n']);
+  cluster.advance(1000);
+  for (const client of [impatient, newcomer]) client.connection.halfClose();
+  expect(later.call('SET', 'k', 'new')).toBe('OK');
+  scene.proxy.process.resume();
+  expect(patient.next()).toBe(1);
+  cluster.advance(1000);
+  expect(later.call('GET', 'k')).toBe('new');
+});
+
 describe('a client that writes and leaves at once', () => {
   const writeAndLeave = (scene, line) => {
     const client = scene.connect();
@@ -136,6 +156,36 @@ describe('a client that writes and leaves at once', () => {
       });
     },
   );
+
+  it.each([5000, 50_000])('keeps a batch of %i writes through a stall', (count) => {
+    const scene = durableShard({}, { appendonly: 'no' });
+    const [sender, reader] = [scene.connect(), scene.connect()];
+    sender.call('DEL', 'list');
+    const end = OUTAGES['the primary pauses its clients'](scene);
+    for (let sent = 0; sent < count; sent += 1000) {
+      sender.connection.write(encodeCommands(Array(1000).fill(['RPUSH', 'list', 'element'])));
+      scene.cluster.advance(1);
+    }
+    sender.connection.halfClose();
+    scene.cluster.advance(2000);
+    end();
+    scene.cluster.time.advanceUntil(() => sender.isClosed, 60_000);
+    expect(reader.call('LLEN', 'list')).toBe(count);
+  });
+
+  it('keeps its writes through a stall if it has turned replies off, however long it stays', () => {
+    const scene = durableShard();
+    const [sender, reader] = [scene.connect(), scene.connect()];
+    sender.call('DEL', 'list');
+    sendLines(scene, sender, ['CLIENT REPLY OFF']);
+    const end = OUTAGES['the primary pauses its clients'](scene);
+    for (let i = 0; i < 10; i++) sendLines(scene, sender, ['RPUSH list element']);
+    sender.connection.halfClose();
+    scene.cluster.advance(1000);
+    end();
+    scene.cluster.advance(1000);
+    expect(reader.call('LLEN', 'list')).toBe(10);
+  });
 
   it('is served on a link that an earlier stall has fenced', () => {
     const scene = durableShard();
