@@ -51,6 +51,7 @@ export function blocks(command: Command | null, args: Arguments): boolean {
 export function answerOrLeave(client: DisconnectedClient, reply: Uint8Array): Uint8Array {
   const isLost = reply === NO_REPLY || startsWith(reply, `-${LOST}`);
   if (!isLost && !mayDisconnectFor(client, reply)) return reply;
+  if (!isLost) client.proxy.cluster.logDisconnection(client.connection, reply);
   client.leave();
   return NO_REPLY;
 }

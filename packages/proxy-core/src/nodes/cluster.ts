@@ -19,7 +19,8 @@ import type { Gauges } from '../metrics/prometheus.ts';
 import { errorReply } from '../protocol/merge-replies.ts';
 import { PROXY_COMMAND } from '../protocol/proxy-command.ts';
 import { Alarm, repeat } from '../runtime/alarm.ts';
-import type { HostNetwork, HostTime, Log, Timer } from '../runtime/host.ts';
+import { utf8Text } from '../runtime/bytes.ts';
+import type { Connection, HostNetwork, HostTime, Log, Timer } from '../runtime/host.ts';
 import { delay, startTask, type Task } from '../runtime/task.ts';
 import type { Turn } from '../runtime/turn.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
@@ -106,6 +107,7 @@ export class Cluster implements LinkHost {
   /** When the next request is sent again. */
   #retryMs = Number.NEGATIVE_INFINITY;
   #checks: Timer | undefined;
+  #disconnectionMs = Number.NEGATIVE_INFINITY;
   #updatedMs = Number.NEGATIVE_INFINITY;
   /** The primaries at the last update of the table. */
   #owners: ReadonlySet<ClusterNode> = new Set();
@@ -341,6 +343,15 @@ export class Cluster implements LinkHost {
   get isMisconfigured(): boolean {
     if (this.#isStopped) return false;
     return [null, ...this.#presentOwners()].some((node) => this.obstacleOf(node)?.isLasting);
+  }
+
+  /** The client does not see this error, so the log shows it. One line a second is enough, because an outage hits all workers. */
+  logDisconnection({ remoteAddress, remotePort }: Connection, error: Uint8Array): void {
+    const nowMs = this.time.monotonicMs();
+    if (nowMs - this.#disconnectionMs < CHECK_INTERVAL_MS) return;
+    this.#disconnectionMs = nowMs;
+    const text = utf8Text(error.subarray(1, -2));
+    this.#log.notice(`Disconnecting ${remoteAddress}:${remotePort} in place of the error ${text}`);
   }
 
   /** The error for a client while no node is known. */

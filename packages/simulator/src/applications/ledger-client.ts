@@ -13,7 +13,7 @@ import type { Place } from '../world/contract.ts';
 import { databaseOf, selecting } from '../world/keys.ts';
 import type { Line } from './line.ts';
 import { type Redirection, redirectionIn } from './line.ts';
-import { PROXY } from './proxy.ts';
+import { PROXY, withheldErrors } from './proxy.ts';
 import type { Surroundings } from './surroundings.ts';
 
 /** `reply` is undefined if the connection has closed without one, or the operation was not sent. */
@@ -147,7 +147,7 @@ export class LedgerClient {
   }
 
   #send({ line, sender }: Link, operation: Operation, { prefix }: Way, finish: Finish): void {
-    const { ledger, wallMs } = this.#parts;
+    const { world, ledger, wallMs } = this.#parts;
     if (!line.isOpen || !ledger.canTell(sender.origin, operation)) {
       finish('unknown', []);
       return;
@@ -158,12 +158,14 @@ export class LedgerClient {
       const reply = replies?.at(-1);
       const outcome = ledger.receive(attempt, reply);
       if (outcome === 'refused' && reply instanceof ReplyError) this.#refused(line, attempt, reply);
+      const withheld = replies === null ? withheldErrors(world).get(line.address) : undefined;
+      if (withheld !== undefined) this.#refused(line, attempt, { message: withheld });
       finish(outcome, replies ?? []);
     });
     if (prefix === 'READONLY') line.send([['READWRITE']]);
   }
 
-  #refused(line: Line, attempt: Attempt, { message }: ReplyError): void {
+  #refused(line: Line, attempt: Attempt, { message }: { readonly message: string }): void {
     const { world, ledger, retryMs } = this.#parts;
     if (SCRIPT_MISSING.test(message)) line.send(LOADS);
     // The time that a command has waited at a node does not count against the patience of the proxy.

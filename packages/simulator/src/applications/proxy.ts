@@ -20,6 +20,10 @@ export const PROXY: Place = { host: '10.201.0.1', port: 7777 };
 export const PROXIES: readonly Place[] = [PROXY, { host: '10.201.0.2', port: 7777 }];
 const CLIENTS_HOST = '10.202.0.1';
 
+const DISCONNECTION = /^Disconnecting (\S+) in place of the error (.*)/;
+/** By the address of a client: the error in whose place the proxy has disconnected it. */
+const WITHHELD_ERRORS = new WeakMap<ClusterWorld, Map<string, string>>();
+
 type ProxySettings = Partial<MemoryProxyParts['settings']>;
 
 export function isProxyHost(host: string): boolean {
@@ -37,6 +41,12 @@ export function drawProxySettings(dice: Dice): ProxySettings {
     slowLogMs: dice.pick([0, 100]),
     slowLogEntries: dice.pick([1, 128]),
   };
+}
+
+export function withheldErrors(world: ClusterWorld): Map<string, string> {
+  const errors = WITHHELD_ERRORS.get(world) ?? new Map<string, string>();
+  WITHHELD_ERRORS.set(world, errors);
+  return errors;
 }
 
 export function startProxy(
@@ -57,7 +67,11 @@ export function startProxy(
       nodeTimeoutSeconds: Math.ceil(world.options.cluster.nodeTimeoutMs / 1000),
       ...settings,
     },
-    log: (line) => world.note('proxy', line),
+    log: (line) => {
+      world.note('proxy', line);
+      const [, address, error] = DISCONNECTION.exec(line) ?? [];
+      if (address !== undefined) withheldErrors(world).set(address, error);
+    },
   });
   proxy.start();
 }
