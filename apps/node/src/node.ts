@@ -40,6 +40,8 @@ export interface NodeOptions {
   readonly onListening?: (node: Node) => void;
   /** Log the logo in place of the line about the port. */
   readonly showsLogo?: boolean;
+  /** A shutdown creates a deleted `dir` again. A program that starts a node learns of the loss from `stop` and `hasLostFiles` instead. @internal */
+  readonly remakesDir?: boolean;
   /** An election strategy of your own: see `ServerOptions`. */
   readonly electionPolicy?: ElectionPolicy;
   /** @deprecated Use the directive `slotmesh-writable-delay-ms`. */
@@ -54,6 +56,7 @@ const RULES: OptionRules<NodeOptions> = {
   onRestart: option.callback,
   onListening: option.callback,
   showsLogo: option.flag,
+  remakesDir: option.flag,
   electionPolicy: option.nested({}),
   writableDelayMs: option.amount,
 };
@@ -84,6 +87,7 @@ export class Node {
       processId: process.pid,
     });
     this.#host = new NodeHost(config, this.log);
+    this.#host.folders.remakes = options.remakesDir ?? false;
     this.#server = new Server({
       host: this.#host,
       config,

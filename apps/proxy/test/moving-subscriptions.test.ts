@@ -107,6 +107,7 @@ it('begins on the new node before it ends on the old one', async () => {
     connection: { destroy: () => heard.push('disconnected') },
     access: { greeting: { bytes: new Uint8Array(0), replyCount: 0 }, protocol: 2 },
     memory: new ClientMemory(new MemoryBudget()),
+    unread: { exceedsHardLimit: () => false, isOverSoftLimit: () => false },
     proxy: {
       cluster: {
         table,

@@ -19,6 +19,9 @@ const truncate = promisify(fs.ftruncate);
 const close = promisify(fs.close);
 
 export class NodeFolders implements HostFolders {
+  /** Whether a shutdown may create a deleted folder again. @internal */
+  remakes = true;
+
   list(folder: string): readonly FolderEntry[] | null {
     try {
       return fs.readdirSync(folder).flatMap((name) => {
@@ -44,7 +47,7 @@ export class NodeFolders implements HostFolders {
 
   /** @internal */
   remake(folder: string): boolean {
-    if (fs.existsSync(folder)) return false;
+    if (!this.remakes || fs.existsSync(folder)) return false;
     try {
       fs.mkdirSync(dirname(folder), { recursive: true });
       // The former rights are unknown, and the data may be secret.

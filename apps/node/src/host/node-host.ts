@@ -5,13 +5,16 @@ import { NodeTime } from '@slotmesh/io/internal';
 import { useLatin1Codec } from '@slotmesh/resp';
 import type { Config, Host, Log } from '@slotmesh/server';
 import { NodeFiles } from './files.ts';
+import { NodeFolders } from './folders.ts';
 import { fastestLatin1 } from './latin1.ts';
 import { NodeNetwork } from './network.ts';
 import { NodeProcess } from './process.ts';
 
 export class NodeHost implements Host {
   readonly time: NodeTime = new NodeTime();
-  readonly files: NodeFiles = new NodeFiles();
+  /** @internal */
+  readonly folders: NodeFolders = new NodeFolders();
+  readonly files: NodeFiles = new NodeFiles(this.folders);
   readonly process: NodeProcess = new NodeProcess();
   readonly network: NodeNetwork;
 

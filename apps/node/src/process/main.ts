@@ -126,6 +126,7 @@ async function start(commandLine: Start): Promise<void> {
         configFile: commandLine.configFile,
         writeLog: write,
         showsLogo: showsLogo(nodeConfig),
+        remakesDir: true,
         onListening,
         // SHUTDOWN may come before the start has ended.
         onEnd: () => process.exit(node?.hasLostFiles ? 1 : 0),

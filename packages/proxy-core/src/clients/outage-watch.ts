@@ -15,6 +15,8 @@ const CHECK_INTERVAL_MS = 250;
 const QUIET_CHECKS = 2;
 /** So much input at a time shows that the client is still sending a batch, and does not wait yet. */
 const BATCH_BYTES_MIN = 16 * 1024;
+/** Smaller input shows that too, for this long without a reply. A busy client also sends until its timeout ends. */
+const SENDING_MS_MAX = 800;
 
 /** The session, as its {@link OutageWatch} sees it. */
 export interface WaitingClient {
@@ -34,6 +36,8 @@ export class OutageWatch {
   quietChecks = 0;
   /** The beat since which the client waits. Null while its connection is not read, because it may have closed long ago. */
   #waitBeat: number | null = 0;
+  /** The first input since the client's last reply. */
+  #askedMs: number | null = null;
   readonly #client: WaitingClient;
   readonly #backlog: Backlog;
   #hasWaited = false;
@@ -61,10 +65,14 @@ export class OutageWatch {
 
   /** Input has arrived, of which this many bytes have to wait. */
   received(waitingBytes: number): void {
-    if (!this.#isOwed || waitingBytes >= BATCH_BYTES_MIN) this.#beginWait();
+    const { nowMs } = this.#client;
+    if (this.#askedMs === null || !this.#isOwed) this.#askedMs = nowMs;
+    if (nowMs - this.#askedMs < SENDING_MS_MAX || waitingBytes >= BATCH_BYTES_MIN)
+      this.#beginWait();
   }
 
   replied(): void {
+    this.#askedMs = null;
     this.quietChecks = 0;
     this.#beginWait();
   }

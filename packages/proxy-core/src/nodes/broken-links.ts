@@ -27,8 +27,8 @@ export function settleBrokenLink(host: BrokenLinkHost, link: BrokenLink): void {
 function* settle(host: BrokenLinkHost, link: BrokenLink): Task<void> {
   const { node, ticket } = link;
   const requests = link.refusesWrites ? link.requests.map(asRefused) : link.requests;
-  const hasSuspect = requests.some((lost) => hazardIn(lost) !== 'none');
-  const state = hasSuspect || link.closing === 'alone' ? yield* stateOf(host, link) : 'answering';
+  const mayAsk = requests.some((lost) => hazardIn(lost) !== 'none' || isBlockedRead(lost));
+  const state = mayAsk || link.closing === 'alone' ? yield* stateOf(host, link) : 'answering';
   const overdue = host.health.overdueOf(node);
   const suspects = requests.map((lost) => suspectOf(lost, ticket, overdue));
   const suspicions = suspicionsOf(suspects, state);
@@ -85,6 +85,11 @@ function suspectOf(lost: LostRequest, ticket: string | null, overdue: string | n
   const runsScript = hazard === 'stall' && command?.fullName !== 'lcs';
   const isNamed = runsScript && ticket !== null && linkCommandName(ticket, linkNumber) === overdue;
   return { hazard, runsScript, isOverdue: overdue === null ? null : isNamed };
+}
+
+/** Its probe shows early whether the node can be reached. */
+function isBlockedRead({ request, wasSent }: LostRequest): boolean {
+  return wasSent && request.isRead && request.wait !== null;
 }
 
 function isSentWrite({ request, wasSent }: LostRequest): boolean {

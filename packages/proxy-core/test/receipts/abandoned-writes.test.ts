@@ -187,6 +187,25 @@ describe('a client that writes and leaves at once', () => {
     expect(reader.call('LLEN', 'list')).toBe(10);
   });
 
+  it.each([
+    [6, 'keeps them', 6],
+    [34, 'has given up', 0],
+  ])('after %i writes in a stall, 30 ms apart, %s', (count, _, expected) => {
+    const scene = durableShard();
+    const [sender, reader] = [scene.connect(), scene.connect()];
+    sender.call('DEL', 'list');
+    const end = OUTAGES['the primary pauses its clients'](scene);
+    for (let i = 0; i < count; i++) {
+      scene.cluster.advance(30);
+      sender.send('RPUSH', 'list', 'element');
+    }
+    sender.connection.halfClose();
+    scene.cluster.advance(1000);
+    end();
+    scene.cluster.advance(1000);
+    expect(reader.call('LLEN', 'list')).toBe(expected);
+  });
+
   it('is served on a link that an earlier stall has fenced', () => {
     const scene = durableShard();
     const reader = scene.connect();

@@ -66,7 +66,7 @@ it('does not blame a read for two replaced primaries that answer as soon as its 
 it.each([
   // One probe, and the greeting of the side link on which the reads are repeated.
   ['LRANGE list 0 -1', 2],
-  ['XREAD BLOCK 0 STREAMS events $', 0],
+  ['XREAD BLOCK 0 STREAMS events $', 1],
   ['BLPOP jobs 0', 0],
 ])('20 broken links that were silent after %s cost %i PING', (line, expected) => {
   const scene = durableShard({ connections: 20 });

@@ -115,6 +115,11 @@ it('large libraries with any bytes travel in batches, up to the limit', () => {
   const padded = (name: string, bytes: number) =>
     Buffer.from(`${library(name, name)} --[[${'\0\xff"'.repeat(bytes / 3)}]]`, 'latin1');
   for (const name of ['a', 'b', 'c']) site.run(0, 'FUNCTION LOAD', padded(name, 150_000));
+  expect(site.run(0, 'FUNCTION LOAD', padded('d', 1_200_000))).toMatch(
+    /at most 1048576 bytes each/,
+  );
+  expect(site.run(0, 'CLUSTER SETTINGS STORE')).toBe('OK');
+  site.advance(SETTLE_MS);
   expect(site.run(0, 'FUNCTION LOAD', padded('d', 17 * 2 ** 20))).toBe('d');
   expect(site.run(0, 'FUNCTION LOAD', padded('e', 21 * 2 ** 20))).toMatch(
     /at most 62914560 bytes each/,

@@ -55,8 +55,8 @@ describe('a change of users', () => {
 
   it('is refused beyond the limit', () => {
     const site = new Site({ primaries: 1 });
-    const reply = site.run(0, 'ACL SETUSER', '\x01'.repeat(11 * 2 ** 20));
-    expect(reply).toBe('-ERR cluster-sync-users allows at most 62914560 bytes each');
+    const reply = site.run(0, 'ACL SETUSER', 'x'.repeat(2 ** 20));
+    expect(reply).toBe('-ERR cluster-sync-users allows at most 1048576 bytes each');
     expect(site.users()).toEqual(['default']);
   });
 });

@@ -23,7 +23,7 @@ import { ReplacedFile } from '../../runtime/replaced-file.ts';
 import { StartError } from '../../runtime/start-error.ts';
 import type { LinkSecurity } from '../../security/link-security.ts';
 import { ClusterSettings } from './cluster-settings.ts';
-import type { Entry } from './entries.ts';
+import { DEFINITION_BYTES_MAX, type Entry, SYNCED_BYTES_MAX } from './entries.ts';
 import type { Edits } from './flag-edits.ts';
 import { decodeMessage, encodeMessage, formatFile, parseFile } from './formats.ts';
 import { SettingStore } from './setting-store.ts';
@@ -161,6 +161,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
       ...{ kind, host, log, entries, edits, store: this.#stores[kind], file: this.#fileOf(kind) },
       // A write would move the offset by which such a primary compares itself with its replicas.
       mayApply: () => kind !== 'functions' || (!this.isComparing && !cluster.core.withholdsData),
+      bytesMax: () => (this.#stored.isOn ? DEFINITION_BYTES_MAX : SYNCED_BYTES_MAX),
       membership: this,
       send: (member, message) =>
         server.security.isBusProtected &&

@@ -27,6 +27,8 @@ export const ID_BYTES = 6;
 
 /** One definition travels in one message, and the bus of every release takes 64 MiB. Sizes are those of the JSON text. */
 export const DEFINITION_BYTES_MAX: number = 60 * 1024 * 1024;
+/** For a cluster that only has `cluster-sync-users` or `cluster-sync-functions`: a PING may have to wait behind the message. */
+export const SYNCED_BYTES_MAX: number = 1024 * 1024;
 /** The file is rewritten for each change. Both limits bind commands, not the union of two sides of a partition. */
 export const TOTAL_BYTES_MAX: number = 128 * 1024 * 1024;
 export const DEFINITIONS_MAX = 250_000;
@@ -97,12 +99,14 @@ export class EntryTable {
   }
 
   /** Names the limit that these changes would exceed, or returns null. A change that adds nothing is always possible. */
-  exceededLimit(changes: Changes): string | null {
+  exceededLimit(changes: Changes, eachMax: number = DEFINITION_BYTES_MAX): string | null {
     let bytes = this.#bytes;
     let count = this.#liveCount;
     for (const [name, text] of changes) {
       const old = this.get(name)?.text ?? null;
-      if (sizeOf(name, text) > DEFINITION_BYTES_MAX) return `${DEFINITION_BYTES_MAX} bytes each`;
+      // The lower limit counts plain bytes.
+      const isOver = text !== null && name.length + text.length > eachMax;
+      if (isOver || sizeOf(name, text) > DEFINITION_BYTES_MAX) return `${eachMax} bytes each`;
       bytes += sizeOf(name, text) - sizeOf(name, old);
       count += Number(text !== null) - Number(old !== null);
     }

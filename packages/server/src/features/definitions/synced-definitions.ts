@@ -43,6 +43,8 @@ export interface SyncedDefinitionsParts {
   readonly store: DefinitionStore;
   /** What changed flags do. The store follows them at once, and the table when it is up to date: see `recordEdits`. */
   readonly edits?: Edits | undefined;
+  /** The limit for one definition that a command makes. */
+  readonly bytesMax: () => number;
   /** Whether the cluster's rules let this node change the store now. */
   readonly mayApply: () => boolean;
   readonly membership: Membership;
@@ -127,7 +129,7 @@ export class SyncedDefinitions implements SharedDefinitions {
   record(changes: Changes): string | null {
     const { refusal } = this;
     if (refusal !== null) return refusal;
-    const limit = this.table.exceededLimit(changes);
+    const limit = this.table.exceededLimit(changes, this.#parts.bytesMax());
     if (limit !== null) return `cluster-sync-${this.#parts.kind} allows at most ${limit}`;
     this.#change(changes);
     return null;
