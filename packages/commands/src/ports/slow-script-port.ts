@@ -9,8 +9,8 @@ export interface SlowScriptPort {
   readonly outlastsPauses: boolean;
   /** The paused script has run for so long that a primary has to be replaced. */
   readonly isOverdue: boolean;
-  /** A part of a script is over, this long after the script's start. */
-  paused(elapsedMs: number): void;
+  /** A part of a script is over, this long after the script's start. `workMs` estimates what its work so far takes in one piece. */
+  paused(elapsedMs: number, workMs: number): void;
   /** A script that was paused has ended. */
   ended(): void;
 }

@@ -110,6 +110,10 @@ export class ScriptRunner {
   #turnStartUs = 0;
   /** How long the present script may run in one piece. It is read at the script's first look at the clock. */
   #pieceUs = 0;
+  /** How often the present form of the script has used up its steps or looked at the clock. */
+  #roundCount = 0;
+  /** What such a round has taken in the form that cannot be paused. */
+  readonly #roundUs: WeakMap<object, number> = new WeakMap();
   /** The present script has not passed the threshold in the log yet. */
   #owesWarning = false;
 
@@ -123,9 +127,12 @@ export class ScriptRunner {
   readonly look = (): void => {
     const nowUs = this.#server.ports.clock.monotonicUs();
     if (this.#startedUs === 0) this.#startTiming(nowUs);
+    this.#roundCount++;
     if (this.long !== null) {
       if (nowUs >= this.#partEndUs) this.long.task.kind.lua.endSteps();
     } else if (nowUs - this.#startedUs >= this.#pieceUs && this.calls.mayPause) {
+      if (this.running !== null)
+        this.#roundUs.set(this.running, (nowUs - this.#startedUs) / this.#roundCount);
       throw new ScriptPause();
     }
   };
@@ -133,6 +140,7 @@ export class ScriptRunner {
   #startTiming(nowUs: number): void {
     const sliceUs = this.#sliceUs;
     this.#startedUs = nowUs;
+    this.#roundCount = 0;
     this.#pieceUs = Math.min(this.#limitUs, sliceUs);
     if (this.#turnStartUs !== 0 || sliceUs === Number.POSITIVE_INFINITY) return;
     this.#turnStartUs = nowUs;
@@ -242,6 +250,7 @@ export class ScriptRunner {
     const { clock } = this.#server.ports;
     runnable.isSlow = true;
     this.#owesWarning = true;
+    this.#roundCount = 0;
     const kept = new KeptArguments(args);
     this.calls.beginAgain(kept);
     kind.lua.random.restore();
@@ -263,7 +272,9 @@ export class ScriptRunner {
       this.#owesWarning = false;
       this.#logSlow(task, Math.floor(elapsedUs / 1000));
     }
-    server.slowScripts?.paused(elapsedUs / 1000);
+    const roundUs = this.#roundUs.get(task.runnable);
+    const workUs = roundUs === undefined ? elapsedUs : roundUs * this.#roundCount;
+    server.slowScripts?.paused(elapsedUs / 1000, workUs / 1000);
     if (server.slowScripts?.isOverdue) this.#server.receipts.noteOverdue(context.session);
     this.calls.pause();
     this.#server.availability.setBusy(true);
@@ -283,8 +294,11 @@ export class ScriptRunner {
     this.#partEndUs = clock.monotonicUs() + limitUs;
     try {
       if (refusal !== null) throw new ScriptEnd(refusal);
-      let hasEnded = execution.resume();
-      while (!hasEnded && clock.monotonicUs() < this.#partEndUs) hasEnded = execution.resume();
+      let hasEnded: boolean;
+      do {
+        hasEnded = execution.resume();
+        this.#roundCount++;
+      } while (!hasEnded && clock.monotonicUs() < this.#partEndUs);
       if (!hasEnded) {
         this.#pause(context);
         return;

@@ -13,6 +13,9 @@ import type { HostTime } from '../runtime/host.ts';
 
 /** A script may run for this long without a failover, or for the node timeout if that is longer. */
 const SCRIPT_MS_MAX = 10_000;
+/** The form that can be paused is slower. A script that would end in one piece within this many node timeouts gets more time, up to a factor. */
+const WORK_TIMEOUTS_MAX = 1.25;
+const EXTENSION_FACTOR_MAX = 3;
 /** Of the node timeout. Two slices may follow each other, and the answer to a PING takes more than one turn. */
 const SLICE_SHARE = 1 / 6;
 /** Between two slow scripts. Replicas confirm nothing inside the writes of a script, so the mark for the first one has to leave before. */
@@ -46,7 +49,7 @@ export class SlowScripts implements SlowScriptPort {
       : Number.POSITIVE_INFINITY;
   }
 
-  paused(elapsedMs: number): void {
+  paused(elapsedMs: number, workMs: number): void {
     const { config, isDurable } = this.#parts;
     if (!this.outlastsPauses && !isDurable()) return;
     const thresholdMs = config.number('busy-reply-threshold') || Number.POSITIVE_INFINITY;
@@ -55,7 +58,8 @@ export class SlowScripts implements SlowScriptPort {
     const hasLimit = thresholdMs >= nodeTimeoutMs;
     // The script has begun again after its first slice.
     const limitMs = Math.max(SCRIPT_MS_MAX, nodeTimeoutMs) + nodeTimeoutMs * SLICE_SHARE;
-    this.isOverdue = hasLimit && elapsedMs > limitMs;
+    const factor = workMs > WORK_TIMEOUTS_MAX * nodeTimeoutMs ? 1 : EXTENSION_FACTOR_MAX;
+    this.isOverdue = hasLimit && elapsedMs > factor * limitMs;
     this.outlastsPauses = hasLimit || elapsedMs < thresholdMs;
     this.#pauseCount++;
     if (elapsedMs < thresholdMs) this.holdsClients = true;
