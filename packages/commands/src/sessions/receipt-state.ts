@@ -15,6 +15,8 @@ export class ReceiptState {
   sparedUntilMs = 0;
   /** The node has admitted a write of the link. */
   hasWritten = false;
+  /** A command of the link has changed data or published a message. */
+  hasEffects = false;
   /** The number of the present command. The first command after OPEN has the number 1. */
   number = 0;
   /** The proxy has the replies up to this number. */

@@ -41,6 +41,7 @@ const SWEEP_INTERVAL_US = 1_000_000;
 const ACKNOWLEDGED_BYTES_MAX = 16 * 1024;
 /** What the reply to CLOSE adds to each receipt. */
 const FRAME_BYTES = 24;
+const IDLE_TICKETS_MAX = 4096;
 const NOT_SERVING = '';
 /** The proxy sends a command again after these errors. */
 const PASSING = /^(CLUSTERDOWN|LOADING|NOREPLICAS|MISCONF) /;
@@ -51,6 +52,7 @@ const REPEATED = /^(MOVED|ASK|TRYAGAIN|BUSY|MASTERDOWN|READONLY) /;
 interface ReceiptsParts extends RecorderParts {
   readonly ports: Ports;
   readonly nowMs: number;
+  readonly callDepth: number;
   readonly settings: Settings;
   readonly availability: Availability;
   readonly durableReplies: DurableReplies | null;
@@ -73,6 +75,11 @@ export class Receipts {
   readonly #sessions = new Map<string, Session>();
   /** The links of a record that this node has led to its end, by ticket. They belong to no data any more. */
   readonly #released = new Map<string, LinkReceipts>();
+  /**
+   * The tickets of the last links that have ended here without any effect. A leader that has written nothing may step down for a copy
+   * that lacks its links, and then only this node can say that nothing has run.
+   */
+  readonly #idleTickets = new Set<string>();
   #sweptUs = Number.NEGATIVE_INFINITY;
   /** As it was at the last sweep. */
   #tenure: object | null = null;
@@ -236,6 +243,11 @@ export class Receipts {
     }
     const { isReplica, isLoading } = this.#parts.availability;
     const era = this.#era;
+    if (isReplica && this.#idleTickets.has(ticket)) {
+      reply.array(1);
+      reply.integer(0);
+      return;
+    }
     if (isReplica || isLoading || (era !== null && !this.#isServing)) {
       reply.error(
         `CLUSTERDOWN ${this.#parts.durableReplies?.stallReason ?? 'This node does not lead'}`,
@@ -324,6 +336,11 @@ export class Receipts {
     // A script that is paused goes on. Its unit still needs a receipt, and the replies that wait for one.
     if (state.id !== '') this.#parts.availability.whenIdle(() => this.recorder.discard(state));
     if (!session.closed) session.receipts = null;
+    // A command that is still running may be the link's.
+    const isRunning = this.#parts.availability.isBusy || this.#parts.callDepth > 0;
+    if (state.id === '' || state.hasEffects || isRunning) return;
+    const tickets = this.#idleTickets.add(`${state.era}/${hexOf(state.id)}`);
+    if (tickets.size > IDLE_TICKETS_MAX) tickets.delete(tickets.values().next().value as string);
   }
 
   /** To be called from a timer. Ends the links that have been without a connection for too long. */

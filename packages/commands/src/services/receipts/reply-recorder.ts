@@ -74,6 +74,7 @@ export class ReplyRecorder {
     const mayWrite = (flags & MAY_WRITE) !== 0;
     const sinks = mayWrite ? propagation.unitSinks : 0;
     const isWrite = (sinks & Sink.file) !== 0;
+    if (sinks !== 0) state.hasEffects = true;
     if (!isWrite) {
       const isKept =
         this.#hasRoom(state, size) && this.#readReply(session, state, size, this.#keep);
