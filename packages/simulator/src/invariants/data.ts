@@ -175,7 +175,8 @@ export const DATA_RULES: readonly Invariant[] = [
           // The source may have restarted since its reply, as another node.
           if (source?.replication.id !== notice.id || primaries?.has(source.id)) return null;
           if ([...(node.sourceIds ?? [])].some((id) => primaries?.has(id)))
-            return world.history.tally.excuse('A19', 'reset-source');
+            // Callers of a release may watch this rule without a world.
+            return world?.history.tally.excuse('A19', 'reset-source') ?? null;
           return `copies node ${source.index}, which only has the address of its primary`;
         },
       };

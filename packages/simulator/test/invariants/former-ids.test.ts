@@ -12,8 +12,7 @@ test.each([
   ['during', ['first', 'reset 0'], null],
   ['before', ['reset 2'], expect.stringContaining('only has the address')],
 ])('A19 after hard resets of the primary %s a handshake', (_, ids, verdict) => {
-  const world = { history: { tally: { excuse: () => null } } };
-  const watch = REGISTRY.invariants.find(({ id }) => id === 'A19').watch(world);
+  const watch = REGISTRY.invariants.find(({ id }) => id === 'A19').watch();
   const source = nodeOf('first', null);
   const replica = { ...nodeOf('replica', 'first'), source, sourceIds: new Set(ids) };
   for (const node of [source, replica]) watch.started(node);
