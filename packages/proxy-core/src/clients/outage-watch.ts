@@ -1,7 +1,7 @@
-// Notices that commands wait inside a session because of an outage: in the backlog, for a login, at the mode gate or for a lock.
+// Notices that a client gives up, and that commands wait inside its session because of an outage: in the backlog, for a login, at the mode gate or for a lock.
 //
-// Their client may give up meanwhile, and write a newer value on another connection. So they are not sent after it has left. A long
-// wait alone does not count, because a client may send a slow KEYS and a write, and then only read. A node must be failing too.
+// Their client may give up meanwhile, and write a newer value on another connection. So they are not sent after it has left. For a
+// client that has closed at once, a long wait alone does not count: it may send a slow KEYS and a write. A node must be failing too.
 
 import type { ReplyMode } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';

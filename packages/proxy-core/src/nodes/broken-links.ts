@@ -87,7 +87,7 @@ function suspectOf(lost: LostRequest, ticket: string | null, overdue: string | n
   return { hazard, runsScript, isOverdue: overdue === null ? null : isNamed };
 }
 
-/** Its probe shows early whether the node can be reached. */
+/** No verdict depends on its probe. Release 0.7.0 asks the node then, and its tests expect that PING. */
 function isBlockedRead({ request, wasSent }: LostRequest): boolean {
   return wasSent && request.isRead && request.wait !== null;
 }

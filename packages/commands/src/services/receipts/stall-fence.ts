@@ -5,7 +5,7 @@
 //   3. The node resumes, and reads the link of B first. The old value would then replace the acknowledged one.
 //
 // The node cannot see that the client has left. So after a stall it refuses the writes of all links until they are opened again, and
-// each proxy repeats only the writes whose clients still wait.
+// each proxy repeats only the writes whose clients have not given up.
 
 import type { ReceiptState } from '../../sessions/receipt-state.ts';
 
