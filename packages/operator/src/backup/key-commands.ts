@@ -48,6 +48,8 @@ export interface KeyCommandOptions {
    * then need `isHarmless`.
    */
   readonly online?: 'missing' | 'replace' | undefined;
+  /** With `online`: the name under which this run builds a value of several commands. */
+  readonly stagingKeyOf?: (slot: number) => Uint8Array;
   /** Leaves out the keys for which it is false. */
   readonly wants?: (database: number, key: Uint8Array) => boolean;
 }
@@ -138,7 +140,7 @@ export class KeyCommands implements RdbEntryVisitor {
     this.#key = {
       slot,
       database,
-      name: online ? stagingKeyOf(slot) : finalName,
+      name: online ? (this.#options.stagingKeyOf ?? stagingKeyOf)(slot) : finalName,
       finalName,
       expireAtMs,
     };

@@ -9,19 +9,11 @@ import { RdbError } from '@slotmesh/rdb';
 import { requirementText } from '@slotmesh/rdb/internal';
 import { latin1 } from '@slotmesh/resp';
 import { infoOf, textOf } from '@slotmesh/resp/internal';
-import {
-  type ClusterReply,
-  type ClusterTask,
-  keyCountOf,
-  MigrationError,
-} from '@slotmesh/slot-migration';
+import { type ClusterTask, keyCountOf, MigrationError } from '@slotmesh/slot-migration';
 import {
   briefly,
   type ClusterAccess,
-  type Command,
   count,
-  errorOf,
-  formatOf,
   isFailure,
   type Run,
   retry,
@@ -34,7 +26,8 @@ import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/s
 import { definitionSteps, type WantedDefinitions } from './definitions.ts';
 import { expectedKeys } from './expected-keys.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
-import { type KeyCommand, KeyCommands } from './key-commands.ts';
+import type { KeyCommand } from './key-commands.ts';
+import { sendKeys } from './key-sender.ts';
 import { lostShards } from './lost-shards.ts';
 import {
   type BackupFolder,
@@ -44,12 +37,10 @@ import {
   type ShardBackup,
 } from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
-import { isHarmless } from './staging.ts';
+import { ownerTable, writerOf } from './slot-writer.ts';
 
 /** Exists while a restore is unfinished. */
 export const POSITION_KEY = 'slotmesh:restore';
-/** A large value needs time to arrive, and the node is silent meanwhile. */
-const BATCH_MS_MAX = 60_000;
 
 /** What is stored in {@link POSITION_KEY}. */
 interface Position {
@@ -285,26 +276,21 @@ function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boo
   // The healthy shards have the present code.
   const isFresh = !backup.lost || primaries.every(({ report }) => report.libraries?.size === 0);
   if (isFresh) for (const { id } of primaries) yield* cluster.command(id, loads);
-  // Version 11 adds when a consumer of a stream was last active.
-  const isOld = (node: LiveNode) => kindOf(node).product === 'Redis' && formatOf(kindOf(node)) < 11;
-  const version = nodes.some(isOld) ? 10 : 11;
   meter.restart(backup.shards.map((shard, i) => ({ ...shard, isDone: i < position.shard })));
   for (const [shard, { file, slots }] of backup.shards.entries()) {
     if (shard < position.shard) continue;
-    const skip = shard === position.shard ? position.keys : 0;
-    let keysSaved = skip;
-    const source = new KeyCommands({ slots, skip, version, online: backup.lost && 'missing' });
-    for (const chunk of backup.folder.read(file)) {
-      for (const { commands, keysDone } of source.batches(chunk)) {
-        if (run.isStopped()) return false;
-        yield* write(commands);
-        // A large key takes many batches.
-        if (keysDone === keysSaved) continue;
-        keysSaved = keysDone;
-        yield* save({ ...position, shard, keys: keysDone });
-        meter.keysCopied(keysDone);
-      }
-    }
+    const isSent = yield* sendKeys(cluster, nodes, {
+      chunks: backup.folder.read(file),
+      slots,
+      skip: shard === position.shard ? position.keys : 0,
+      online: backup.lost && 'missing',
+      isStopped: run.isStopped,
+      *acknowledged(keys) {
+        yield* save({ ...position, shard, keys });
+        meter.keysCopied(keys);
+      },
+    });
+    if (!isSent) return false;
     meter.forgetCopies();
     meter.slotsMovedWithKeys(slots);
   }
@@ -392,49 +378,4 @@ function* readPosition(
   } catch {
     return null;
   }
-}
-
-/** The id of the owner of each slot. @throws MigrationError if one has none */
-function ownerTable(primaries: readonly LiveNode[]): string[] {
-  const owners = new Array<string>(SLOT_COUNT);
-  let missing = SlotSet.ALL;
-  for (const { id, slots } of primaries) {
-    for (const slot of slots) owners[slot] = id;
-    missing = missing.difference(slots);
-  }
-  if (missing.count === 0) return owners;
-  const message = `the primary of slots ${briefly(missing)} does not answer. Start it again`;
-  throw new MigrationError('NODE_UNREACHABLE', message);
-}
-
-/** Returns a function that sends each command to the owner of its slot, and returns their replies. A redirection is an error that passes. */
-function writerOf(cluster: ClusterAccess, primaries: readonly LiveNode[]) {
-  const owners = ownerTable(primaries);
-  return function* write(batch: readonly KeyCommand[]): ClusterTask<ClusterReply[]> {
-    const orders = new Map<string, { node: string; commands: Command[]; database: number }>();
-    const select = (order: { commands: Command[]; database: number }, database: number): void => {
-      if (order.database !== database) order.commands.push(['SELECT', String(database)]);
-      order.database = database;
-    };
-    for (const { slot, database, command } of batch) {
-      const node = owners[slot];
-      const order = orders.get(node) ?? { node, commands: [], database: 0 };
-      orders.set(node, order);
-      select(order, database);
-      order.commands.push(command);
-    }
-    for (const order of orders.values()) select(order, 0);
-    const replies = yield* cluster.exchange([...orders.values()], BATCH_MS_MAX);
-    const byCommand = new Map<Command, ClusterReply>();
-    let i = 0;
-    for (const { node, commands } of orders.values()) {
-      for (const command of commands) {
-        const reply = replies[i++];
-        if (isFailure(reply) && !isHarmless(command, reply))
-          throw errorOf(reply, cluster.nameOf(node), command.slice(0, 1));
-        byCommand.set(command, reply);
-      }
-    }
-    return batch.map(({ command }) => byCommand.get(command) ?? null);
-  };
 }

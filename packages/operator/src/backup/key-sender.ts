@@ -1,0 +1,42 @@
+// Sends the keys of an RDB file to a running cluster. It is the one writer of `restore` and of a rewind of some keys: the caller decides
+// which keys are wanted, and this file decides how they travel.
+
+import type { ClusterTask } from '@slotmesh/slot-migration';
+import { type ClusterAccess, formatOf } from '@slotmesh/slot-migration/internal';
+import { kindOf } from '../admin/agreement.ts';
+import { type LiveNode, ownersOf } from '../admin/survey.ts';
+import { type KeyCommandOptions, KeyCommands } from './key-commands.ts';
+import { writerOf } from './slot-writer.ts';
+
+/** One pass over one file. */
+export interface KeyTransfer extends Omit<KeyCommandOptions, 'version'> {
+  /** The RDB file. Each chunk is valid until the next one. */
+  readonly chunks: Iterable<Uint8Array>;
+  isStopped(): boolean;
+  /** The nodes have acknowledged this many wanted keys from the start of the file. Another pass may `skip` them. */
+  acknowledged(keysDone: number): ClusterTask<void>;
+}
+
+/** `nodes`: all that answer, replicas too. Returns false if it was stopped. @throws MigrationError */
+export function* sendKeys(
+  cluster: ClusterAccess,
+  nodes: readonly LiveNode[],
+  transfer: KeyTransfer,
+): ClusterTask<boolean> {
+  const write = writerOf(cluster, ownersOf(nodes));
+  // Version 11 adds when a consumer of a stream was last active.
+  const isOld = (node: LiveNode) => kindOf(node).product === 'Redis' && formatOf(kindOf(node)) < 11;
+  const source = new KeyCommands({ ...transfer, version: nodes.some(isOld) ? 10 : 11 });
+  let keysReported = transfer.skip;
+  for (const chunk of transfer.chunks) {
+    for (const { commands, keysDone } of source.batches(chunk)) {
+      if (transfer.isStopped()) return false;
+      yield* write(commands);
+      // A large key takes many batches.
+      if (keysDone === keysReported) continue;
+      keysReported = keysDone;
+      yield* transfer.acknowledged(keysDone);
+    }
+  }
+  return true;
+}
