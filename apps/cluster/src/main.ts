@@ -9,6 +9,7 @@ import {
   Import,
   type ImportCommand,
   ImportError,
+  isAboutPreset,
   Stopped,
   StopSignal,
   type Task,
@@ -119,7 +120,7 @@ async function check(
 ): Promise<number> {
   const nodes = await runner.run(admin.survey());
   const findings: ToolFinding[] = checkHealth(nodes, command).filter(
-    ({ code }) => !(command.ignoresPreset && code === 'PRESET_NOT_KEPT'),
+    (finding) => !(command.ignoresPreset && isAboutPreset(finding, nodes)),
   );
   const restore = await unfinishedRestore(runner, nodes);
   const health = healthReportOf(nodes, findings.concat(restore ?? []), command.isPlacementStrict);

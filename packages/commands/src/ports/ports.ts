@@ -140,6 +140,8 @@ export interface TlsFacts {
   readonly secretMode: 'off' | 'accepted' | 'used' | 'required';
   /** How many secrets are valid. */
   readonly secrets: number;
+  /** The addresses of the peers that have lately refused the secret. Missing if there are none. @internal */
+  readonly refusedBy?: readonly string[];
 }
 
 /** The facts of the process that INFO prints. Sizes in bytes. */

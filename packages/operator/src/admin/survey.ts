@@ -155,7 +155,7 @@ export function replicasMinOf({ report }: LiveNode): number {
 
 const REPORT = [
   // Other servers know only the first section.
-  ['INFO', 'default', 'slotmesh', 'crossslotstats'],
+  ['INFO', 'default', 'slotmesh', 'crossslotstats', 'tls'],
   ['CLUSTER', 'INFO'],
   ['ACL', 'LIST'],
   ['CONFIG', 'GET', 'cluster-databases', 'slotmesh-json', 'slotmesh-bloom', ...SETTINGS],

@@ -24,6 +24,7 @@ import { differentExtensions } from './extension-health.ts';
 import type { Finding } from './finding.ts';
 import { withFittingAdvice } from './fitting-advice.ts';
 import { importFindings } from './import-health.ts';
+import { expiredCertificates } from './link-health.ts';
 import { mayHaveReplicas, nodeFindings } from './node-health.ts';
 import { placeFindings } from './place-health.ts';
 import { presetFindings, promisedReplicas } from './preset-health.ts';
@@ -64,6 +65,7 @@ export function checkHealth(
     ...differentLibraries(ownersOf(live)),
     ...differentUsers(live),
     ...staleLogins(live),
+    ...expiredCertificates(live),
     ...differentDatabases(live),
     ...differentExtensions(live),
     ...live.flatMap((node) => nodeFindings(node, nodes)),

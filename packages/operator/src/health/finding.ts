@@ -61,6 +61,12 @@ export type FindingCode =
   | 'NO_HISTORY'
   /** A node with `--join` has a password for other nodes that its own users refuse. */
   | 'NODE_LOGIN_INVALID'
+  /** The certificate of a node has expired. */
+  | 'CERTIFICATE_EXPIRED'
+  /** A certificate expires within two weeks, or one of the authority has expired. Only in the notes of `slotmesh check`. */
+  | 'CERTIFICATE_EXPIRES'
+  /** Only some nodes have TLS. Only in the notes of `slotmesh check`. */
+  | 'TLS_DIFFERS'
   | 'MEMORY_NEAR_LIMIT';
 
 /** Something that is wrong with a cluster. */

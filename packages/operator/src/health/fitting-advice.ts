@@ -14,6 +14,7 @@ import {
 } from '../admin/survey.ts';
 import { ADVICE } from './advice.ts';
 import type { Finding, FindingCode } from './finding.ts';
+import { secretAdvice } from './link-health.ts';
 
 const SLOTLESS: ReadonlySet<FindingCode> = new Set(['CLUSTER_DOWN', 'SLOTS_NEED_REPAIR']);
 
@@ -52,10 +53,24 @@ export function withFittingAdvice(
   nodes: readonly SurveyedNode[],
 ): Finding[] {
   return findings.map((finding) => {
-    const advice = adviceForStart(finding, nodes) ?? adviceForRunning(finding, nodes);
+    const advice =
+      adviceForSecret(finding, nodes) ??
+      adviceForStart(finding, nodes) ??
+      adviceForRunning(finding, nodes);
     if (advice === null) return { ...finding, advice: adviceForSetup(finding, nodes) };
     return { ...finding, message: finding.message.replace(RECOVERY_HINT, ''), advice };
   });
+}
+
+/** Nodes with different secrets look as if the network had cut them apart. */
+function adviceForSecret(finding: Finding, nodes: readonly SurveyedNode[]): string | null {
+  const { code } = finding;
+  const isOfLinks =
+    OUTAGES.has(code) ||
+    SLOTLESS.has(code) ||
+    code === 'REPLICA_NOT_IN_SYNC' ||
+    code === 'VIEWS_DIFFER';
+  return isOfLinks ? secretAdvice(finding, nodes.filter(isLive)) : null;
 }
 
 /** Any repair would found a second cluster. */

@@ -1,5 +1,6 @@
 // Whether a cluster keeps what its preset promises in docs/which-setup.md.
 
+import { databasesOf } from '@slotmesh/slot-migration/internal';
 import { newestRecord } from '../admin/cluster-record.ts';
 import { isDurable } from '../admin/durable-state.ts';
 import { listOf } from '../admin/node-names.ts';
@@ -77,6 +78,19 @@ export function presetFindings(nodes: readonly SurveyedNode[]): Finding[] {
     ).flatMap((one) => unmet(one, live)),
     ...withoutDurableWrites(preset, nodes),
   ];
+}
+
+/** Whether `--ignore-preset` hides a finding. While a cluster moves to a preset, the nodes that have it offer more databases. */
+export function isAboutPreset(
+  { code, nodes: ids }: Finding,
+  nodes: readonly SurveyedNode[],
+): boolean {
+  if (code !== 'DATABASES_DIFFER') return code === 'PRESET_NOT_KEPT';
+  const live = nodes.filter(isLive);
+  const isMoving = live.every((node) => ids.includes(node.id) === (presetOf(node) === null));
+  const fewest = Math.min(...live.map(({ report }) => report.databases ?? 1));
+  const used = live.flatMap(({ report }) => [...databasesOf(report.info).keys()]);
+  return isMoving && used.every((database) => database < fewest);
 }
 
 function unmet(

@@ -4,6 +4,7 @@ import { listOf } from '../admin/node-names.ts';
 import { groupBy, isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
 import { ADVICE } from './advice.ts';
 import type { Finding } from './finding.ts';
+import { certificateNotes } from './link-health.ts';
 import { settingsNotes } from './settings-notes.ts';
 
 /** Twice the default time for a reply, because the clocks are not read at one moment. */
@@ -12,7 +13,12 @@ const CLOCK_GAP_SECONDS_MAX = 10;
 /** Ignored flags, clocks and settings that differ. `nodes` must come from one survey. */
 export function setupNotes(nodes: readonly SurveyedNode[]): Finding[] {
   const live = nodes.filter(isLive);
-  return [...ignoredFlags(live), ...differentClocks(live), ...settingsNotes(live)];
+  return [
+    ...ignoredFlags(live),
+    ...differentClocks(live),
+    ...settingsNotes(live),
+    ...certificateNotes(live),
+  ];
 }
 
 function ignoredFlags(live: readonly LiveNode[]): Finding[] {

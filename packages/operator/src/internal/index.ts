@@ -38,6 +38,7 @@ export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';
 export { type ExtensionVersion, extensionVersionsOf } from '../health/extension-health.ts';
 export { lostWritesNotes } from '../health/lost-writes.ts';
+export { isAboutPreset } from '../health/preset-health.ts';
 export { setupNotes } from '../health/setup-notes.ts';
 export { ImportError, Stopped } from '../import/errors.ts';
 export { type FileKey, fileKeys } from '../import/file-keys.ts';

@@ -19,6 +19,7 @@ import { StartError } from '../runtime/start-error.ts';
 import { NodeLinks } from './node-links.ts';
 import { connectAsNode } from './node-login.ts';
 import { clusterPortsProblem } from './node-ports.ts';
+import { isOtherSecret, SecretMismatches } from './secret-mismatches.ts';
 import { NO_SECRET, NO_SECRETS, parseSecrets, type Secrets } from './secrets.ts';
 
 const SECRET_FILE = 'slotmesh-secret-file';
@@ -45,6 +46,7 @@ export class LinkSecurity {
   readonly #parts: LinkSecurityParts;
   readonly #links: NodeLinks;
   readonly #repeats: RepeatFilter;
+  readonly #mismatches: SecretMismatches;
   readonly #demands: (() => string | null)[] = [];
   #secrets: Secrets = NO_SECRETS;
   #reloadTimer: Timer | null = null;
@@ -53,9 +55,11 @@ export class LinkSecurity {
     const { host, config } = parts;
     this.#parts = parts;
     this.#repeats = new RepeatFilter(host.time);
-    this.#links = new NodeLinks(host.network, ({ host, port }, code) =>
-      this.#warn(`The TLS link to ${host}:${port} has failed`, code),
-    );
+    this.#mismatches = new SecretMismatches(host.time);
+    this.#links = new NodeLinks(host.network, (target, code) => {
+      if (target.secret !== undefined && isOtherSecret(code)) this.#mismatches.add(target);
+      this.#warn(`The TLS link to ${target.host}:${target.port} has failed`, this.#causeOf(code));
+    });
     this.demandBusProtection(() =>
       config.isOn('cluster-bus-port-protected-mode')
         ? 'cluster-bus-port-protected-mode is yes'
@@ -81,7 +85,13 @@ export class LinkSecurity {
     const isPlain = this.#secrets.includes(NO_SECRET);
     const opensPlain = this.#secrets[0] === NO_SECRET;
     const mode = secrets === 0 ? 'off' : opensPlain ? 'accepted' : isPlain ? 'used' : 'required';
-    return { secretMode: mode, secrets, ...certificates };
+    const refusedBy = this.#mismatches.addresses();
+    return {
+      secretMode: mode,
+      secrets,
+      ...certificates,
+      ...(refusedBy.length > 0 && { refusedBy }),
+    };
   }
 
   // ---- starting and changing ---------------------------------------------------------------------------------------
@@ -202,6 +212,13 @@ export class LinkSecurity {
     else log.debug('TLS reload skipped: materials unchanged');
   }
 
+  /** The code of a failed handshake between nodes, and what it means where they use a secret. */
+  #causeOf(code: string): string {
+    if (this.#secrets.every((secret) => secret === NO_SECRET)) return code;
+    if (code === 'NOT_TLS') return `${code}. The peer has no secret (${SECRET_FILE})`;
+    return isOtherSecret(code) ? `${code}. The peer has another secret (${SECRET_FILE})` : code;
+  }
+
   /** Once a minute for each cause, because links are tried again and again. */
   #warn(event: string, cause: string): void {
     if (this.#repeats.passes(cause)) this.#parts.log.warning(`${event}: ${cause}`);
@@ -288,7 +305,8 @@ export class LinkSecurity {
         connection.destroy();
         return { onData: () => undefined, onClosed: () => undefined };
       },
-      onRefused: (code, address) => this.#warn(`The bus has refused a link from ${address}`, code),
+      onRefused: (code, address) =>
+        this.#warn(`The bus has refused a link from ${address}`, this.#causeOf(code)),
       tls: this.#parts.config.isOn('tls-cluster'),
       ...this.#acceptedSecrets(this.#secrets.includes(NO_SECRET)),
     };

@@ -17,5 +17,6 @@ export function tlsSection({ facts: { tls }, nowMs }: InfoSource): InfoFields {
     ...fieldsOf('ca', tls?.authority),
     ['secret_mode', tls?.secretMode ?? 'off'],
     ['secrets_valid', tls?.secrets ?? 0],
+    ...(tls?.refusedBy ? [['secret_refused_by', tls.refusedBy.join()] as const] : []),
   ];
 }
