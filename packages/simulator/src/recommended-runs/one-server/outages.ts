@@ -52,6 +52,8 @@ interface Shard {
   emptyStarts: number;
   /** It has started empty, and has not served steadily since, or the proxy may still write to a process from before. */
   isNew: boolean;
+  /** At the last probe it was new, and a proxy had a connection to a dead process. */
+  hadDeadLinks: boolean;
 }
 
 export class Outages implements Observer {
@@ -85,6 +87,7 @@ export class Outages implements Observer {
           termsMs: [],
           emptyStarts: 0,
           isNew: false,
+          hadDeadLinks: false,
         },
       });
     }
@@ -270,10 +273,13 @@ export class Outages implements Observer {
     // The proxy's wait begins when it sees the new cluster, and a fault may hide that cluster until it serves.
     if (this.#isRefounded && !this.#hasServed)
       this.#refoundedUntilMs = (shard.servingSinceMs ?? nowMs) + OTHER_CLUSTER_MS;
+    // The write that has ended the last dead link was sent between two probes.
+    if (shard.hadDeadLinks) shard.newMs = nowMs;
+    shard.hadDeadLinks = shard.isNew && hasDeadLinks(world);
     if (nowMs - (shard.servingSinceMs ?? nowMs) >= STEADY_MS) {
       shard.steadyMs = nowMs;
       this.#hasServed = true;
-      shard.isNew &&= hasDeadLinks(world);
+      shard.isNew = shard.hadDeadLinks;
     }
     if (shard.isNew) shard.newMs = nowMs;
     if (nowMs - shard.steadyMs >= RETRY_MS - PROBE_EVERY_MS) shard.outageMs = nowMs;
