@@ -23,6 +23,10 @@ export type DurabilityMessage =
       readonly soughtId?: string;
       /** The answer, if it has. @internal */
       readonly lostId?: string;
+      /** Asks whether the receiver's table lacks this node too. @internal */
+      readonly missedNode?: string;
+      /** The answer, if it does. @internal */
+      readonly forgottenNode?: string;
     }
   /** Asks for the register, and for a promise of `term` unless that is 0. */
   | { readonly kind: 'ask'; readonly chosen: ShardRecord; readonly term: number }

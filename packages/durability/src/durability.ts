@@ -148,8 +148,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#mayWait = mayWait ? this.registers : null;
     this.#election.receive(from, message);
     if (message.kind === 'tell') {
-      const { chosen, soughtId, lostId } = message;
-      if (soughtId) reportLoss(this.#context, from, chosen, soughtId);
+      const { lostId, forgottenNode } = message;
+      reportLoss(this.#context, from, message);
+      if (forgottenNode) this.#campaign?.lost?.noteForgotten(from, forgottenNode);
       // The lost copy may have granted a lease just before its end.
       if (lostId && this.#campaign?.lost?.note({ node: from, dataId: lostId }))
         this.promise(this.#context.nowMs);

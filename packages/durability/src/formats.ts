@@ -6,6 +6,7 @@
 //   message    tell=record   ask=record+term   propose=record+record   answer=register
 //              stand=record+primary+offset   back=record+primary   resign=record
 //              tell=record+sought+dataId   tell=record+lost+dataId        releases up to 0.5.0 read only the record
+//              tell=record+missed+node     tell=record+forgotten+node     releases up to 0.7.0 read only the record
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
@@ -28,6 +29,13 @@ const IS_COUNT = new RegExp(`^${COUNT}$`);
 const IS_OFFSET = /^\d{1,16}$/;
 /** Room for every second slot in the record and in its move, and for hundreds of members. */
 const RECORD_LENGTH_MAX = 128 * 1024;
+/** The word for each field that a `tell` may have. It has one at most. */
+const TELL_FIELDS = [
+  ['sought', 'soughtId'],
+  ['lost', 'lostId'],
+  ['missed', 'missedNode'],
+  ['forgotten', 'forgottenNode'],
+] as const;
 
 /** A record is sent to every node, and is part of every save. */
 const TEXTS = new WeakMap<ShardRecord, string>();
@@ -132,9 +140,9 @@ export function parseRegister(text: string): Register | null {
 export function formatMessage(message: DurabilityMessage): string {
   switch (message.kind) {
     case 'tell': {
-      const { chosen, soughtId, lostId } = message;
-      const copy = soughtId ? `+sought+${soughtId}` : lostId ? `+lost+${lostId}` : '';
-      return `tell=${formatRecord(chosen)}${copy}`;
+      const found = TELL_FIELDS.find(([, field]) => message[field]);
+      const rest = found ? `+${found[0]}+${message[found[1]]}` : '';
+      return `tell=${formatRecord(message.chosen)}${rest}`;
     }
     case 'ask':
       return `ask=${formatRecord(message.chosen)}+${message.term}`;
@@ -164,8 +172,8 @@ export function parseMessage(text: string): DurabilityMessage | null {
   const chosen = parseRecord(first);
   if (chosen === null) return null;
   if (kind === 'tell' && IS_NAME.test(third)) {
-    if (second === 'sought') return { kind, chosen, soughtId: third };
-    if (second === 'lost') return { kind, chosen, lostId: third };
+    const found = TELL_FIELDS.find(([word]) => word === second);
+    if (found) return { kind, chosen, [found[1]]: third };
   }
   if (kind === 'tell' || kind === 'resign') return { kind, chosen };
   if (kind === 'back') return IS_NAME.test(second) ? { kind, chosen, primary: second } : null;
