@@ -19,6 +19,7 @@ import { MigrationError, type NodeAddress, NoReply, PlanError } from '@slotmesh/
 import { BackupDirectoryError } from './backup-directory.ts';
 import { runSchedule } from './backup-schedule.ts';
 import { configReport } from './config.ts';
+import { NodeConnections } from './connections.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf, type ToolFinding } from './health-report.ts';
 import { accessTo, TIME } from './import/wires.ts';
@@ -29,7 +30,6 @@ import {
   type ToolOptions,
 } from './options.ts';
 import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
-import { TaskRunner } from './task-runner.ts';
 import { unfinishedRestore } from './unfinished-restore.ts';
 import { usageOf } from './usage.ts';
 
@@ -50,7 +50,7 @@ interface Surroundings {
 interface Tool {
   readonly options: ToolOptions;
   readonly admin: ClusterAdmin;
-  readonly runner: TaskRunner;
+  readonly runner: NodeConnections;
   readonly output: ToolOutput;
 }
 
@@ -97,8 +97,8 @@ async function withTool<Result>(
   use: (tool: Tool) => Promise<Result>,
 ): Promise<Result> {
   const { coordinator } = options;
-  const runner = new TaskRunner(
-    () => loginCommands(coordinator.credentials ?? {}),
+  const runner = new NodeConnections(
+    () => loginCommands(coordinator.credentials ?? {})[0] ?? null,
     options.tls ?? options.laterTls?.(),
   );
   const admin = new ClusterAdmin({
@@ -232,7 +232,7 @@ export async function answeringAddress(
 ): Promise<NodeAddress> {
   const { seeds, credentials = {} } = coordinator;
   if (seeds.length === 1) return seeds[0];
-  const runner = new TaskRunner(loginCommands(credentials), tls);
+  const runner = new NodeConnections(loginCommands(credentials)[0] ?? null, tls);
   try {
     const nodes = await runner.run(new ClusterAdmin(coordinator).nodes());
     return nodes.find(({ report }) => report !== null)?.report?.address ?? seeds[0];

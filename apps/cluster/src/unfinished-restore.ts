@@ -3,15 +3,15 @@
 import { keySlot } from '@slotmesh/crc16-slots';
 import { ClusterAdmin, type SurveyedNode } from '@slotmesh/operator';
 import { POSITION_KEY } from '@slotmesh/operator/internal';
+import type { NodeConnections } from './connections.ts';
 import type { ToolFinding } from './health-report.ts';
-import type { TaskRunner } from './task-runner.ts';
 
 /** A primary whose disk or replicas stall holds the reply back. */
 const REPLY_MS_MAX = 5000;
 
 /** Null if there is none, or if the owner of the key does not say. */
 export async function unfinishedRestore(
-  runner: TaskRunner,
+  runner: NodeConnections,
   nodes: readonly SurveyedNode[],
 ): Promise<ToolFinding | null> {
   const admin = new ClusterAdmin({ seeds: [], timeLimitMs: REPLY_MS_MAX });

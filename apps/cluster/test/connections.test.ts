@@ -2,12 +2,12 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { AdminTask } from '@slotmesh/operator';
 import { ReplyError } from '@slotmesh/resp';
 import { type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/slot-migration';
 import { expect, it, onTestFinished } from 'vitest';
 import { forTest } from '../../../scripts/testing/lifetimes.ts';
 import { NodeConnections } from '../src/connections.ts';
-import { TaskRunner } from '../src/task-runner.ts';
 
 /** `serve` gets each chunk that the client sends, and the number of the connection. */
 async function listen(
@@ -116,12 +116,66 @@ it('downloads nothing from another node', async () => {
   });
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const download = { address, node: 'own', greeting: [], command: ['SYNC'], timeoutMs: 60_000 };
-  const runner = forTest(new TaskRunner([]));
-  const { replies } = await runner.run(
+  const { replies } = await connect().run(
     (function* () {
       return yield { kind: 'download', downloads: [{ ...download, receive: () => true }] } as const;
     })(),
   );
   expect(replies).toEqual([new NoReply('another node has its address: other')]);
   expect(received.join()).not.toContain('SYNC');
+});
+
+/** Downloads the answer to SYNC. */
+function* sync(
+  server: Server,
+  receive: (chunk: Uint8Array) => boolean,
+  timeoutMs = 60_000,
+): AdminTask<readonly ClusterReply[]> {
+  const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const downloads = [{ address, greeting: [['HI']], command: ['SYNC'], timeoutMs, receive }];
+  return (yield { kind: 'download', downloads }).replies;
+}
+
+it('downloads bytes after the greeting, and says why a download has ended early', async () => {
+  const server = await listen((text, socket) => {
+    if (text.includes('SYNC')) socket.end('no RESP');
+    else socket.write('-ERR unknown\r\n');
+  });
+  let text = '';
+  const until = (end: string) => (chunk: Uint8Array) => {
+    text += Buffer.from(chunk);
+    return text.endsWith(end);
+  };
+  expect(await connect().run(sync(server, until('RESP')))).toEqual([null]);
+  expect(text).toBe('no RESP');
+  const closed = new NoReply('the connection was closed');
+  expect(await connect().run(sync(server, until('never')))).toEqual([closed]);
+});
+
+it('rejects with the error of a receiver or of a malformed command', async () => {
+  const server = await listen((_, socket) => socket.write('+OK\r\n'));
+  const connections = connect(['AUTH', 'secret']);
+  const receive = (): never => {
+    throw new Error('the disk is full');
+  };
+  await expect(connections.run(sync(server, receive))).rejects.toThrow('the disk is full');
+  await expect(connections.run(calls(server, [null as never]))).rejects.toThrow(TypeError);
+  expect(await connections.run(calls(server, ['A']))).toEqual(['OK']);
+});
+
+it('answers a call that is in flight when it is closed, and works again', async () => {
+  const connections = connect();
+  const server = await listen((_, socket, connection) =>
+    connection === 1 ? connections.close() : socket.write('+OK\r\n'),
+  );
+  const closed = new NoReply('the connection was closed');
+  expect(await connections.run(calls(server, ['A']))).toEqual([closed]);
+  expect(await connections.run(calls(server, ['A']))).toEqual(['OK']);
+});
+
+it('keeps the replies of two tasks at the same node apart', async () => {
+  const server = await listen((text, socket) => socket.write(`+${text.split('\r\n')[2]}\r\n`));
+  const connections = connect();
+  const both = () => Promise.all(['A', 'B'].map((name) => connections.run(calls(server, [name]))));
+  expect([await both(), await both()].flat(2)).toEqual(['A', 'B', 'A', 'B']);
 });

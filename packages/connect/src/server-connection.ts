@@ -4,7 +4,7 @@ import type { ConnectionHandler, TlsClient } from '@slotmesh/io';
 import type { CloseReason } from '@slotmesh/io/internal';
 import { Connection } from '@slotmesh/io/internal';
 import { type CommandArgument, encodeCommands, type Reply, ReplyError } from '@slotmesh/resp';
-import { RequestQueue, withoutArguments } from '@slotmesh/resp/internal';
+import { RequestQueue, refusalText } from '@slotmesh/resp/internal';
 import type { Address } from './address.ts';
 import { ConnectionError, socketError } from './errors.ts';
 
@@ -28,6 +28,48 @@ export function openSocket(
   return Connection.open(port === 0 ? { host: '', port, path: host } : { host, port }, handler);
 }
 
+/** A socket that explains its failures to operators. */
+export interface ExplainedSocket {
+  readonly socket: Connection;
+  /** The error for a server that has been silent for too long. */
+  silence(): ConnectionError;
+}
+
+/** Like {@link openSocket}. `onFailed` may be called twice, and has to destroy the socket. */
+export function openExplained(
+  address: Address,
+  handler: Pick<ConnectionHandler, 'onOpened' | 'onData'> & {
+    onFailed(error: ConnectionError): void;
+  },
+  tls?: TlsClient,
+): ExplainedSocket {
+  // The likely cause if the server says nothing, and closes the connection. Empty once it has answered.
+  let advice = address.port === 0 ? '' : tls === undefined ? NEEDS_TLS : TLS_REFUSED;
+  let isConnected = false;
+  const events: ConnectionHandler = {
+    onOpened() {
+      isConnected = true;
+      handler.onOpened?.();
+    },
+    onData(chunk) {
+      advice = '';
+      handler.onData(chunk);
+    },
+    onFinished: () => handler.onFailed(errorOf({ kind: 'ended' }, advice)),
+    onClosed: (reason) => handler.onFailed(errorOf(reason, advice)),
+  };
+  const socket = openSocket(address, events, tls);
+  const silence = (): ConnectionError => {
+    if (isConnected) return new ConnectionError('TIMEOUT', 'no reply in time');
+    // A plain port takes a handshake for an unfinished command.
+    const noHandshake = `no TLS handshake in time, so the server may be frozen; otherwise ${TLS_REFUSED}`;
+    return socket.remotePort > 0
+      ? new ConnectionError('TIMEOUT', noHandshake)
+      : socketError('ETIMEDOUT');
+  };
+  return { socket, silence };
+}
+
 /**
  * One caller at a time may wait for it. Its methods reject with a {@link ConnectionError}, and the connection is closed then.
  * A `timeoutMs` limits how long the server may be silent; without one there is no limit.
@@ -38,28 +80,24 @@ export class ServerConnection {
     this.#queue.fail(this.#fail(new ConnectionError('PROTOCOL', problem))),
   );
   readonly #chunks: Uint8Array[] = [];
-  /** The likely cause if the server says nothing, and closes the connection. Empty once it has answered. */
-  #advice: string;
+  readonly #silence: () => ConnectionError;
   #isConnected = false;
   #failure: ConnectionError | null = null;
   #wake: (() => void) | null = null;
 
   private constructor(address: Address, tls: TlsClient | undefined) {
-    this.#advice = address.port === 0 ? '' : tls === undefined ? NEEDS_TLS : TLS_REFUSED;
-    const handler: ConnectionHandler = {
+    const handler = {
       onOpened: () => {
         this.#isConnected = true;
         this.#wake?.();
       },
-      onData: (chunk) => {
-        this.#advice = '';
+      onData: (chunk: Uint8Array) => {
         if (this.#chunks.push(chunk.slice()) === UNREAD_CHUNKS_MAX) this.#socket.pause();
         this.#wake?.();
       },
-      onFinished: () => this.#fail(errorOf({ kind: 'ended' }, this.#advice)),
-      onClosed: (reason) => this.#fail(errorOf(reason, this.#advice)),
+      onFailed: (error: ConnectionError) => this.#fail(error),
     };
-    this.#socket = openSocket(address, handler, tls);
+    ({ socket: this.#socket, silence: this.#silence } = openExplained(address, handler, tls));
   }
 
   /** Connects, and sends `login`, which `loginCommands` of `@slotmesh/resp` makes. `tls` comes from `createTlsClient`. */
@@ -122,16 +160,7 @@ export class ServerConnection {
 
   async #nextEvent(timeoutMs: number | undefined): Promise<void> {
     if (this.#failure !== null) throw this.#failure;
-    const expire = () => {
-      const silence = new ConnectionError('TIMEOUT', 'no reply in time');
-      // A plain port takes a handshake for an unfinished command.
-      const noHandshake = new ConnectionError(
-        'TIMEOUT',
-        `no TLS handshake in time, so the server may be frozen; otherwise ${TLS_REFUSED}`,
-      );
-      if (this.#isConnected) this.#fail(silence);
-      else this.#fail(this.#socket.remotePort > 0 ? noHandshake : socketError('ETIMEDOUT'));
-    };
+    const expire = () => this.#fail(this.#silence());
     const timer =
       timeoutMs === undefined ? undefined : setTimeout(expire, Math.min(timeoutMs, DELAY_MS_MAX));
     await new Promise<void>((resolve) => {
@@ -146,18 +175,6 @@ export class ServerConnection {
     this.#wake?.();
     return error;
   }
-}
-
-/** The error of a login, without the password. */
-function refusalText(message: string, command: Command): string {
-  const password = command.includes('AUTH') ? String(command.at(-1)) : '';
-  if (/^WRONGPASS invalid username-password pair[a-z .]*$|^ERR invalid password$/.test(message)) {
-    // It is sent as it is, because a server that was started from the same secret has the line end too.
-    return /[\r\n]$/.test(password) ? `${message} (The password ends with a line end)` : message;
-  }
-  const text = withoutArguments(message);
-  const isOwnText = /^ERR (AUTH <password> called|unknown command .\w+.$)|^NOPROTO/.test(text);
-  return isOwnText || password.trim() === '' ? text : text.replaceAll(password.trim(), '***');
 }
 
 function errorOf(reason: CloseReason, advice: string): ConnectionError {

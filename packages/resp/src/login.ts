@@ -32,3 +32,15 @@ export function loginCommands(login: Login): string[][] {
 export function withoutArguments(error: string): string {
   return error.replace(/, with args beginning.*/s, '');
 }
+
+/** The error of a login, without the password. */
+export function refusalText(message: string, command: readonly unknown[]): string {
+  const password = command.includes('AUTH') ? String(command.at(-1)) : '';
+  if (/^WRONGPASS invalid username-password pair[a-z .]*$|^ERR invalid password$/.test(message)) {
+    // It is sent as it is, because a server that was started from the same secret has the line end too.
+    return /[\r\n]$/.test(password) ? `${message} (The password ends with a line end)` : message;
+  }
+  const text = withoutArguments(message);
+  const isOwnText = /^ERR (AUTH <password> called|unknown command .\w+.$)|^NOPROTO/.test(text);
+  return isOwnText || password.trim() === '' ? text : text.replaceAll(password.trim(), '***');
+}

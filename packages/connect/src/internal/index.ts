@@ -2,3 +2,4 @@
 
 export { passwordLines, readPasswordText } from '../password-file.ts';
 export { withoutPasswordsOf } from '../passwords.ts';
+export { openExplained } from '../server-connection.ts';
