@@ -34,6 +34,8 @@ export interface CommandBatch {
   readonly commands: readonly KeyCommand[];
   /** The keys that are complete after them, including those that were skipped. */
   readonly keysDone: number;
+  /** The first command renames a value that earlier batches have built in several pieces. */
+  readonly publishes: boolean;
 }
 
 export interface KeyCommandOptions {
@@ -48,7 +50,7 @@ export interface KeyCommandOptions {
    * then need `isHarmless`.
    */
   readonly online?: 'missing' | 'replace' | undefined;
-  /** With `online`: the name under which this run builds a value of several commands. */
+  /** The name under which this run builds a value of several commands. Without it and `online`, a value is built in place. */
   readonly stagingKeyOf?: (slot: number) => Uint8Array;
   /** Leaves out the keys for which it is false. */
   readonly wants?: (database: number, key: Uint8Array) => boolean;
@@ -92,6 +94,9 @@ export class KeyCommands implements RdbEntryVisitor {
   #fullBatches: CommandBatch[] = [];
   #commands: KeyCommand[] = [];
   #batchBytes = 0;
+  #publishes = false;
+  /** The commands so far that have added to the present value. */
+  #pieces = 0;
   /** Null while a key is left out. */
   #key: Key | null = null;
   #add = '';
@@ -121,7 +126,9 @@ export class KeyCommands implements RdbEntryVisitor {
 
   #endBatch(): void {
     if (this.#commands.length === 0) return;
-    this.#fullBatches.push({ commands: this.#commands, keysDone: this.#keysDone });
+    const [commands, keysDone, publishes] = [this.#commands, this.#keysDone, this.#publishes];
+    this.#fullBatches.push({ commands, keysDone, publishes });
+    this.#publishes = false;
     this.#commands = [];
     this.#batchBytes = 0;
   }
@@ -137,10 +144,11 @@ export class KeyCommands implements RdbEntryVisitor {
       return;
     }
     const finalName = copy(keyBytes, keyStart, keyEnd);
+    this.#pieces = 0;
     this.#key = {
       slot,
       database,
-      name: online ? (this.#options.stagingKeyOf ?? stagingKeyOf)(slot) : finalName,
+      name: this.#options.stagingKeyOf?.(slot) ?? (online ? stagingKeyOf(slot) : finalName),
       finalName,
       expireAtMs,
     };
@@ -168,7 +176,7 @@ export class KeyCommands implements RdbEntryVisitor {
 
   /** The last piece is first, so that the target allocates the string once. */
   #longString(name: Uint8Array, bytes: Uint8Array): void {
-    this.#emit('UNLINK', name);
+    this.#clear();
     for (let end = bytes.length; end > 0; end -= COMMAND_BYTES_MAX) {
       const start = Math.max(0, end - COMMAND_BYTES_MAX);
       this.#emit('SETRANGE', name, String(start), bytes.subarray(start, end));
@@ -181,7 +189,13 @@ export class KeyCommands implements RdbEntryVisitor {
     if (type === 'stream') {
       this.#stream = new RestoredStream(this.#key.name, (command) => this.#emitAll(command));
     }
-    this.#emit('UNLINK', this.#key.name);
+    this.#clear();
+  }
+
+  /** Without clients, the former value goes first, so that no room is needed for both. */
+  #clear(): void {
+    const { name, finalName } = this.#key as Key;
+    this.#emit('UNLINK', name, ...(this.#options.online || name === finalName ? [] : [finalName]));
   }
 
   element(element: RdbRange): boolean {
@@ -227,7 +241,12 @@ export class KeyCommands implements RdbEntryVisitor {
     this.#stream = null;
     if (key.expireAtMs !== NO_EXPIRY) this.#emit('PEXPIREAT', key.name, timeText(key.expireAtMs));
     const { online } = this.#options;
-    if (online) this.#emit(online === 'missing' ? 'RENAMENX' : 'RENAME', key.name, key.finalName);
+    if (key.name !== key.finalName) {
+      // A node may refuse one piece, and would still rename the rest.
+      if (this.#pieces > 1) this.#endBatch();
+      this.#publishes ||= this.#pieces > 1;
+      this.#emit(online === 'missing' ? 'RENAMENX' : 'RENAME', key.name, key.finalName);
+    }
     if (online === 'missing') this.#emit('UNLINK', key.name);
     this.#keysDone++;
     return true;
@@ -259,6 +278,7 @@ export class KeyCommands implements RdbEntryVisitor {
   #emitAll(command: Command): void {
     const { slot, database } = this.#key as Key;
     if (this.#batchBytes >= BATCH_BYTES) this.#endBatch();
+    if (command[0] !== 'UNLINK' && !String(command[0]).endsWith('EXPIREAT')) this.#pieces++;
     this.#commands.push({ slot, database, command });
     for (const { length } of command as readonly { length: number }[]) {
       this.#batchBytes += length + ARGUMENT_BYTES;

@@ -15,6 +15,8 @@ export interface KeyTransfer extends Omit<KeyCommandOptions, 'version'> {
   isStopped(): boolean;
   /** The nodes have acknowledged this many wanted keys from the start of the file. Another pass may `skip` them. */
   acknowledged(keysDone: number): ClusterTask<void>;
+  /** Runs when all pieces of a staged value are acknowledged, before it is renamed. It throws if the value may have lost a piece. */
+  beforePublish?(): ClusterTask<void>;
 }
 
 /** `nodes`: all that answer, replicas too. Returns false if it was stopped. @throws MigrationError */
@@ -29,8 +31,9 @@ export function* sendKeys(
   const source = new KeyCommands({ ...transfer, version: nodes.some(isOld) ? 10 : 11 });
   let keysReported = transfer.skip;
   for (const chunk of transfer.chunks) {
-    for (const { commands, keysDone } of source.batches(chunk)) {
+    for (const { commands, keysDone, publishes } of source.batches(chunk)) {
       if (transfer.isStopped()) return false;
+      if (publishes && transfer.beforePublish) yield* transfer.beforePublish();
       yield* write(commands);
       // A large key takes many batches.
       if (keysDone === keysReported) continue;
