@@ -129,6 +129,11 @@ export class Users {
     this.#apply(Array.from(next, ([name, user]) => ({ name, user })));
   }
 
+  /** Like {@link replaceAll}, but other users stay. `default` must not be deleted. @internal */
+  replaceSome(changes: readonly UserChange[]): void {
+    this.#apply(changes);
+  }
+
   /** Calls `listener` after each `set`, `delete` and `replaceAll` that has changed a user's line. */
   onChange(listener: (changes: readonly UserChange[]) => void): void {
     this.#listeners.push(listener);

@@ -6,7 +6,7 @@
 
 import type { Random } from '@slotmesh/machine';
 import { Backoff } from './backoff.ts';
-import type { FileFailure, Host, ReplaceOptions, Timer } from './host.ts';
+import type { FileDone, FileFailure, Host, ReplaceOptions, Timer } from './host.ts';
 import { ProgressWatch } from './progress-watch.ts';
 
 const RETRY = { baseMs: 250, maxMs: 10_000 };
@@ -16,6 +16,8 @@ const HANGING = { code: 'ETIME', step: 'write', message: 'The disk does not answ
 export interface FileOwner {
   /** The state as it is now. */
   content(): Uint8Array;
+  /** Appends what has changed since the last write, and calls `done`. Returns false instead if the file has to be replaced. */
+  append?(done: FileDone): boolean;
   /** Everything up to this position is on the disk. */
   saved(position: number): void;
   /** Nothing beyond the saved position can be saved for now. Called after each attempt. */
@@ -80,9 +82,10 @@ export class ReplacedFile {
   #write(): void {
     this.#isWriting = true;
     const { position } = this;
-    const content = (this.#owner as FileOwner).content();
+    const owner = this.#owner as FileOwner;
     const written = (failure: FileFailure | null): void => this.#written(position, failure);
-    this.#host.files.replace(this.path, content, written, this.#options);
+    if (owner.append?.(written)) return;
+    this.#host.files.replace(this.path, owner.content(), written, this.#options);
   }
 
   #written(position: number, failure: FileFailure | null): void {

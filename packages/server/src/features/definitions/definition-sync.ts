@@ -74,7 +74,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   #compareUntilMs: number = Number.POSITIVE_INFINITY;
   #isAwake = false;
   #isClosed = false;
-  #deleted: readonly SyncedKind[] = [];
+  #rewritten: readonly SyncedKind[] = [];
 
   constructor(parts: DefinitionSyncParts) {
     const { host, log, server, barrier } = parts;
@@ -121,11 +121,14 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     this.#compareUntilMs = this.#parts.host.time.monotonicMs() + COMPARE_MS_MAX;
   }
 
-  /** A clean stop writes the files again that have been deleted. */
+  /** A clean stop writes the files again that have been deleted, or appended to. */
   stop(isClean: boolean): void {
     if (!isClean) return;
-    this.#deleted = [...this.#synced]
-      .filter(([kind, { table }]) => table.revision > 0 && this.#isDeleted(this.#pathOf(kind)))
+    this.#rewritten = [...this.#synced]
+      .filter(
+        ([kind, { table, tableFile }]) =>
+          tableFile.stopAppending() || (table.revision > 0 && this.#isDeleted(this.#pathOf(kind))),
+      )
       .map(([kind]) => kind);
     const stored = this.#stored;
     const hasFlags = stored.isOn || stored.keepsHistoryAlone;
@@ -138,7 +141,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     const closed = (): void => {
       if (--open === 0) done();
     };
-    for (const [kind, file] of this.#files) file.close(this.#deleted.includes(kind), closed);
+    for (const [kind, file] of this.#files) file.close(this.#rewritten.includes(kind), closed);
     closed();
   }
 
@@ -361,7 +364,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   #updateAll(): void {
     for (const synced of this.#synced.values()) {
       if (!this.isComparing) synced.recordEdits();
-      synced.update(true);
+      synced.update();
     }
   }
 

@@ -23,17 +23,26 @@ export interface Entry {
 /** New texts by name; null deletes. */
 export type Changes = ReadonlyMap<string, string | null>;
 
+/** A state of a table. */
+export interface TableMark {
+  readonly digest: string;
+  readonly revision: number;
+}
+
 export const ID_BYTES = 6;
 
 /** One definition travels in one message, and the bus of every release takes 64 MiB. Sizes are those of the JSON text. */
 export const DEFINITION_BYTES_MAX: number = 60 * 1024 * 1024;
 /** For a cluster that only has `cluster-sync-users` or `cluster-sync-functions`: a PING may have to wait behind the message. */
 export const SYNCED_BYTES_MAX: number = 1024 * 1024;
-/** The file is rewritten for each change. Both limits bind commands, not the union of two sides of a partition. */
+/** The file is read in one step. Both limits bind commands, not the union of two sides of a partition. */
 export const TOTAL_BYTES_MAX: number = 128 * 1024 * 1024;
 export const DEFINITIONS_MAX = 250_000;
 /** A node that has missed more deletions than this can bring a definition back. One command can delete all definitions. */
 export const DELETIONS_MAX: number = DEFINITIONS_MAX;
+
+/** The log of changed names is as long as the table, and at least this long. A reader that is further behind walks the whole table. */
+const LOGGED_NAMES_MIN = 4096;
 
 const SPACE = 0x20;
 const QUOTE = 0x22;
@@ -67,12 +76,19 @@ function jsonBytesOf(text: string): number {
 export class EntryTable {
   /** Counts the changes of the table. */
   revision = 0;
+  /** The last revision at which an entry got a weaker version or was taken out. Since then the table has only gained. */
+  weakenedRevision = 0;
   readonly #entries = new Map<string, Entry>();
   readonly #newId: () => number;
   readonly #isNeverDeleted: boolean;
   #digest = 0n;
   #bytes = 0;
   #liveCount = 0;
+  /** The name that each of the latest revisions has changed. */
+  #changedNames: string[] = [];
+  /** The deletions when they were last sorted, the oldest last, and the oldest one that has come since. */
+  #sortedDeletions: Entry[] = [];
+  #oldestUnsorted: Entry | null = null;
 
   /** With `isNeverDeleted` each change counts as a creation, so the latest one wins. */
   constructor(newId: () => number, isNeverDeleted = false) {
@@ -83,6 +99,10 @@ export class EntryTable {
   /** Equal for equal tables. It is made of the random ids, so it reveals nothing about passwords. */
   get digest(): string {
     return this.#digest.toString(16).padStart(2 * ID_BYTES, '0');
+  }
+
+  get mark(): TableMark {
+    return { digest: this.digest, revision: this.revision };
   }
 
   /** Without deletions. */
@@ -96,6 +116,17 @@ export class EntryTable {
 
   all(): Entry[] {
     return [...this.#entries.values()];
+  }
+
+  /** The names that have changed after this revision. Null if that was too long ago. */
+  namesSince(revision: number): Set<string> | null {
+    const start = this.#changedNames.length - (this.revision - revision);
+    return revision < 0 || start < 0 ? null : new Set(this.#changedNames.slice(start));
+  }
+
+  /** The entries of those names that have one. */
+  entriesOf(names: Iterable<string>): Entry[] {
+    return [...names].flatMap((name) => this.get(name) ?? []);
   }
 
   /** Names the limit that these changes would exceed, or returns null. A change that adds nothing is always possible. */
@@ -131,8 +162,10 @@ export class EntryTable {
   /** Takes definitions with the weakest of all versions, until {@link join}. A deletion leaves no marker. */
   adopt(changes: Changes): void {
     for (const [name, text] of changes) {
+      const isKnown = this.#entries.has(name);
       if (text === null) this.#remove(name);
       else this.#create(name, text, ADOPTED, UNJOINED);
+      if (isKnown) this.weakenedRevision = this.revision;
     }
   }
 
@@ -163,9 +196,13 @@ export class EntryTable {
   }
 
   #put(entry: Entry): void {
-    this.#remove(entry.name);
+    // A large Map gets slow for a key that is deleted and added again and again.
+    const old = this.get(entry.name);
+    if (old !== undefined) this.#count(old, -1);
     this.#entries.set(entry.name, entry);
     this.#count(entry, 1);
+    if (entry.text === null && compareEntries(entry, this.#oldestUnsorted ?? entry) <= 0)
+      this.#oldestUnsorted = entry;
   }
 
   #remove(name: string): void {
@@ -177,6 +214,9 @@ export class EntryTable {
 
   #count({ name, text, id }: Entry, sign: 1 | -1): void {
     this.revision++;
+    const keptCount = Math.max(LOGGED_NAMES_MIN, this.#entries.size);
+    if (this.#changedNames.push(name) > 2 * keptCount)
+      this.#changedNames = this.#changedNames.slice(-keptCount);
     this.#digest ^= BigInt(id);
     this.#bytes += sign * sizeOf(name, text);
     if (text !== null) this.#liveCount += sign;
@@ -184,9 +224,13 @@ export class EntryTable {
 
   /** All nodes drop the same ones, so their digests stay equal. */
   #dropOldDeletions(): void {
-    const excess = this.#entries.size - this.#liveCount - DELETIONS_MAX;
-    if (excess <= 0) return;
-    const deletions = this.all().filter(({ text }) => text === null);
-    for (const { name } of deletions.sort(compareEntries).slice(0, excess)) this.#remove(name);
+    while (this.#entries.size - this.#liveCount > DELETIONS_MAX) {
+      const oldest = this.#sortedDeletions.pop();
+      if (oldest === undefined || compareEntries(this.#oldestUnsorted ?? oldest, oldest) < 0) {
+        const deletions = this.all().filter(({ text }) => text === null);
+        this.#sortedDeletions = deletions.sort((a, b) => compareEntries(b, a));
+        this.#oldestUnsorted = null;
+      } else if (this.get(oldest.name) === oldest) this.#remove(oldest.name);
+    }
   }
 }

@@ -2,9 +2,12 @@
 // member has answered. Whichever of the two sees another digest than its own fetches the entries that it lacks. Any message may be lost.
 //
 // A node fetches from one member at a time, and in batches. So a change reaches it once, however many members have it.
+//
+// A node remembers the digests that it has saved lately. A fetch names one whose entries the asker has, and gets only what has changed
+// since. If the member has forgotten that digest, or is of 0.7.0, the asker lists the ids of its whole table instead.
 
 import { unreachable } from '@slotmesh/machine';
-import type { Entry, EntryTable } from './entries.ts';
+import type { Entry, EntryTable, TableMark } from './entries.ts';
 import type { DefinitionMessage } from './formats.ts';
 
 /** A question is repeated after a pause that doubles. The first one on a new link is often lost, because the link is not proven yet. */
@@ -17,11 +20,13 @@ const REFRESH_MS = 10_000;
 const REFRESH_MS_PER_MEMBER = 100;
 /** A larger entry is a batch of its own. */
 const BATCH_BYTES: number = 128 * 1024;
-/** Both nodes walk their whole table for each batch. So a large table has larger batches, up to {@link LARGE_BATCH_BYTES}. */
+/** Without `since`, both nodes walk their whole table for each batch. So a large table has larger batches, up to {@link LARGE_BATCH_BYTES}. */
 const BATCH_BYTES_PER_ENTRY = 32;
 const LARGE_BATCH_BYTES: number = 2 * 1024 * 1024;
 /** What an entry takes in a message beside its name and text. */
 const ENTRY_BYTES = 100;
+/** A member that has missed more saves than this compares whole tables. */
+const REMEMBERED_SAVES_MAX = 4096;
 
 /** Sends a message to a member. Returns false if there is no link to it, or if it is another kind of server. */
 export type Send = (member: string, message: DefinitionMessage) => boolean;
@@ -33,6 +38,10 @@ class Peer {
   knows: string | null = null;
   /** A digest of its table, all of whose entries have been merged here. */
   merged: string | null = null;
+  mergedMs = 0;
+  /** Where the next fetch starts: a digest that it may remember and whose entries are here, and the revision here at that time. */
+  base: TableMark | null;
+  keepsLog = false;
   /** This node has had all its entries at some time since the start. */
   isCompared = false;
   /** When it has answered last, and since when it owes an answer. */
@@ -40,13 +49,21 @@ class Peer {
   owesSinceMs: number | null = null;
   nextAskMs = Number.NEGATIVE_INFINITY;
   askPauseMs: number = ASK_PAUSE_MS_MIN;
+
+  constructor(base: TableMark) {
+    this.base = base;
+  }
 }
 
 interface Fetch {
   readonly member: string;
   /** The member's digest when the first batch was requested. */
   readonly digest: string;
+  /** The revision of this node at that time. */
+  readonly revision: number;
   readonly from: string;
+  /** Missing if whole tables are compared. */
+  readonly since?: string | undefined;
   readonly sentMs: number;
 }
 
@@ -57,12 +74,15 @@ export class Exchange {
   #fetch: Fetch | null = null;
   /** The digest of the saved table. */
   #saved: string;
+  /** The revisions of the latest saved tables by their digests, the oldest first. */
+  readonly #revisions = new Map<string, number>();
 
   /** The table is as it is saved. */
   constructor(table: EntryTable, send: Send) {
     this.#table = table;
     this.#send = send;
     this.#saved = table.digest;
+    this.#revisions.set(table.digest, table.revision);
   }
 
   /** The members that have not reported the same table as saved. */
@@ -71,9 +91,14 @@ export class Exchange {
     return [...this.#peers].filter(([, peer]) => peer.digest !== digest).map(([member]) => member);
   }
 
-  /** Those of them that answer, and so are about to confirm. */
-  get lagging(): string[] {
-    return this.unconfirmed.filter((member) => this.#peers.get(member)?.digest !== null);
+  /** The latest revision that all members have saved which answer and are reachable; -1 if that is unknown. */
+  confirmedRevision(isReachable: (member: string) => boolean): number {
+    let revision = this.#table.revision;
+    for (const [member, { digest }] of this.#peers) {
+      if (digest !== null && isReachable(member))
+        revision = Math.min(revision, this.#revisionOf(digest) ?? -1);
+    }
+    return revision;
   }
 
   /** Whether this node has compared its table with a majority of the members, itself included. */
@@ -83,7 +108,12 @@ export class Exchange {
   }
 
   /** A table with this digest is on the disk. The next {@link tick} announces it. */
-  saved(digest: string): void {
+  saved(digest: string, revision: number = this.#table.revision): void {
+    this.#revisions.set(digest, revision);
+    if (this.#revisions.size > REMEMBERED_SAVES_MAX) {
+      const [oldest] = this.#revisions.keys();
+      this.#revisions.delete(oldest);
+    }
     if (digest === this.#saved) return;
     this.#saved = digest;
     for (const peer of this.#peers.values()) peer.nextAskMs = Number.NEGATIVE_INFINITY;
@@ -95,40 +125,54 @@ export class Exchange {
     members: readonly string[],
     isReachable: (member: string) => boolean = () => true,
   ): void {
-    this.#peers = new Map(members.map((id) => [id, this.#peers.get(id) ?? new Peer()]));
+    this.#peers = new Map(members.map((id) => [id, this.#peerOf(id)]));
     const running = this.#fetch;
     if (running !== null && nowMs - running.sentMs >= REPLY_MS_MAX) this.#abandonFetch(running);
     const refreshMs = Math.max(REFRESH_MS, REFRESH_MS_PER_MEMBER * members.length);
     for (const [member, peer] of this.#peers) {
       if (!isReachable(member)) peer.knows = null;
-      if (nowMs - peer.answeredMs >= refreshMs) {
-        peer.knows = null;
+      if (nowMs - peer.answeredMs >= refreshMs) peer.knows = null;
+      if (nowMs - peer.mergedMs >= refreshMs && peer.merged !== null) {
         // Old deletions that were dropped at the last merge may have room now.
+        if (peer.digest === peer.merged) peer.base = null;
         peer.merged = null;
       }
-      if (peer.knows !== this.#saved) this.#ask(nowMs, member, peer);
+      // An old answer may have overtaken a new one on another link.
+      const isDoubted = peer.digest !== this.#saved && nowMs - peer.answeredMs >= ASK_PAUSE_MS_MAX;
+      if (peer.knows !== this.#saved || isDoubted) this.#ask(nowMs, member, peer);
       this.#compare(nowMs, member, peer);
     }
   }
 
   /** Handles a message of a member. It may change the table. */
   receive(nowMs: number, member: string, message: DefinitionMessage): void {
-    const peer = this.#peers.get(member) ?? new Peer();
+    const peer = this.#peerOf(member);
     this.#peers.set(member, peer);
     switch (message.kind) {
       case 'ask':
         peer.digest = message.digest;
-        this.#send(member, { kind: 'answer', digest: this.#saved, asked: message.digest });
+        peer.keepsLog = message.keepsLog === true;
+        this.#send(member, {
+          kind: 'answer',
+          digest: this.#saved,
+          asked: message.digest,
+          keepsLog: true,
+        });
         break;
       case 'answer':
         peer.digest = message.digest;
+        peer.keepsLog = message.keepsLog === true;
         peer.knows = message.asked;
         peer.answeredMs = nowMs;
         peer.owesSinceMs = null;
         peer.askPauseMs = ASK_PAUSE_MS_MIN;
         break;
       case 'fetch':
-        this.#send(member, this.#batch(message.from, new Set(message.ids)));
+        this.#send(member, this.#batch(message));
+        break;
+      case 'forgotten':
+        if (this.#fetch?.member !== member || this.#fetch.since !== message.since) break;
+        this.#request({ ...this.#fetch, from: '', since: undefined, sentMs: nowMs });
         break;
       case 'entries':
         this.#table.merge(message.entries);
@@ -140,11 +184,34 @@ export class Exchange {
     this.#compare(nowMs, member, peer);
   }
 
+  /** A member that this node has not compared with may remember the table that is saved here. */
+  #peerOf(member: string): Peer {
+    const digest = this.#saved;
+    return (
+      this.#peers.get(member) ?? new Peer({ digest, revision: this.#revisions.get(digest) ?? -1 })
+    );
+  }
+
+  /** The revision at which the table had this digest, if it still has those entries or later ones. */
+  #revisionOf(digest: string): number | null {
+    const table = this.#table;
+    const revision = digest === table.digest ? table.revision : (this.#revisions.get(digest) ?? -1);
+    return revision < table.weakenedRevision ? null : revision;
+  }
+
+  /** Null if they are not known any more. */
+  #entriesSince(revision: number | null): Entry[] | null {
+    const table = this.#table;
+    if (revision === null || revision < table.weakenedRevision) return null;
+    const names = table.namesSince(revision);
+    return names && table.entriesOf(names);
+  }
+
   #ask(nowMs: number, member: string, peer: Peer): void {
     peer.owesSinceMs ??= nowMs;
     if (nowMs - peer.owesSinceMs >= REPLY_MS_MAX) peer.digest = null;
     if (nowMs < peer.nextAskMs) return;
-    if (this.#send(member, { kind: 'ask', digest: this.#saved })) {
+    if (this.#send(member, { kind: 'ask', digest: this.#saved, keepsLog: true })) {
       peer.nextAskMs = nowMs + peer.askPauseMs;
       peer.askPauseMs = Math.min(2 * peer.askPauseMs, ASK_PAUSE_MS_MAX);
     } else {
@@ -157,32 +224,46 @@ export class Exchange {
   #compare(nowMs: number, member: string, peer: Peer): void {
     const { digest } = peer;
     if (digest === null) return;
-    if (digest === this.#table.digest || digest === this.#saved) peer.merged = digest;
+    const known = this.#revisionOf(digest);
+    if (known !== null) {
+      peer.merged = digest;
+      peer.mergedMs = nowMs;
+      peer.base = { digest, revision: known };
+    }
     if (digest === peer.merged) peer.isCompared = true;
-    else if (this.#fetch === null) this.#request({ member, digest, from: '', sentMs: nowMs });
+    else if (this.#fetch === null) {
+      const since = peer.keepsLog ? peer.base?.digest : undefined;
+      const { revision } = this.#table;
+      this.#request({ member, digest, revision, from: '', since, sentMs: nowMs });
+    }
   }
 
   #request(running: Fetch): void {
     const { member, from } = running;
-    const ids = this.#entriesFrom(from).map(({ id }) => id);
-    this.#fetch = running;
-    if (!this.#send(member, { kind: 'fetch', from, ids })) this.#abandonFetch(running);
+    const base = running.since === undefined ? null : this.#peerOf(member).base;
+    const recent = this.#entriesSince(base?.revision ?? null);
+    const since = recent === null ? undefined : running.since;
+    const ids = (recent ?? this.#table.all()).flatMap(({ name, id }) => (name >= from ? id : []));
+    this.#fetch = { ...running, since };
+    if (!this.#send(member, { kind: 'fetch', from, ids, since })) this.#abandonFetch(running);
   }
 
   #continueFetch(
     nowMs: number,
     member: string,
     peer: Peer,
-    { from, next }: DefinitionMessage & { readonly kind: 'entries' },
+    { from, next, since }: DefinitionMessage & { readonly kind: 'entries' },
   ): void {
     const running = this.#fetch;
-    if (running?.member !== member || running.from !== from) return;
+    if (running?.member !== member || running.from !== from || running.since !== since) return;
     if (next !== null) {
       this.#request({ ...running, from: next, sentMs: nowMs });
       return;
     }
     this.#fetch = null;
     peer.merged = running.digest;
+    peer.mergedMs = nowMs;
+    peer.base = { digest: running.digest, revision: running.revision };
     peer.isCompared = true;
     for (const [other, state] of this.#peers) this.#compare(nowMs, other, state);
   }
@@ -196,8 +277,12 @@ export class Exchange {
     peer.knows = null;
   }
 
-  #batch(from: string, known: ReadonlySet<number>): DefinitionMessage {
-    const missing = this.#entriesFrom(from).filter(({ id }) => !known.has(id));
+  #batch({ from, ids, since }: DefinitionMessage & { readonly kind: 'fetch' }): DefinitionMessage {
+    const entries =
+      since === undefined ? this.#table.all() : this.#entriesSince(this.#revisionOf(since));
+    if (entries === null) return { kind: 'forgotten', since: since as string };
+    const known = new Set(ids);
+    const missing = entries.filter(({ name, id }) => name >= from && !known.has(id));
     missing.sort((a, b) => (a.name < b.name ? -1 : 1));
     const scaled = Math.min(BATCH_BYTES_PER_ENTRY * this.#table.liveCount, LARGE_BATCH_BYTES);
     const bytesMax = Math.max(BATCH_BYTES, scaled);
@@ -208,10 +293,6 @@ export class Exchange {
       if (count > 0 && bytes > bytesMax) break;
     }
     const next = missing.at(count)?.name ?? null;
-    return { kind: 'entries', from, entries: missing.slice(0, count), next };
-  }
-
-  #entriesFrom(from: string): Entry[] {
-    return this.#table.all().filter(({ name }) => name >= from);
+    return { kind: 'entries', from, entries: missing.slice(0, count), next, since };
   }
 }

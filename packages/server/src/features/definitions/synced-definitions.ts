@@ -6,10 +6,18 @@ import type { HeldReplies } from '../../replies/position-waits.ts';
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { FileFailure, Host, Log } from '../../runtime/host.ts';
 import type { ReplacedFile } from '../../runtime/replaced-file.ts';
-import { type Changes, compareEntries, type Entry, EntryTable, ID_BYTES } from './entries.ts';
+import {
+  type Changes,
+  compareEntries,
+  type Entry,
+  EntryTable,
+  ID_BYTES,
+  type TableMark,
+} from './entries.ts';
 import { Exchange, type Send } from './exchange.ts';
 import type { Edits } from './flag-edits.ts';
-import { type DefinitionMessage, formatFile } from './formats.ts';
+import type { DefinitionMessage } from './formats.ts';
+import { TableFile } from './table-file.ts';
 
 export type SyncedKind = DefinitionKind | 'settings';
 
@@ -18,9 +26,11 @@ const CONFIRM_MS_MAX = 1000;
 /** A definition that could not be loaded is tried again after this time. */
 const RETRY_MS = 10_000;
 const LOGGED_NAMES_MAX = 10;
-/** Loading and saving walk the whole table. A large one rests after that, so that a series of commands shares one walk. */
-const LARGE_TABLE_ENTRIES = 2000;
-const REST_MS_PER_ENTRY = 0.01;
+
+export interface SyncedStore extends DefinitionStore {
+  /** The part of `list` with these names. A store that has this method gets only the changed definitions in `apply`. */
+  listOf?(names: Iterable<string>): ReadonlyMap<string, string>;
+}
 
 /** What this node knows of its cluster. */
 export interface Membership {
@@ -40,7 +50,7 @@ export interface SyncedDefinitionsParts {
   readonly file: ReplacedFile;
   /** The content of the file. */
   readonly entries: readonly Entry[];
-  readonly store: DefinitionStore;
+  readonly store: SyncedStore;
   /** What changed flags do. The store follows them at once, and the table when it is up to date: see `recordEdits`. */
   readonly edits?: Edits | undefined;
   /** The limit for one definition that a command makes. */
@@ -56,12 +66,14 @@ export interface SyncedDefinitionsParts {
 interface Held {
   readonly replies: HeldReplies;
   readonly position: number;
+  readonly revision: number;
   readonly untilMs: number;
 }
 
 export class SyncedDefinitions implements SharedDefinitions {
   readonly table: EntryTable;
   readonly exchange: Exchange;
+  readonly tableFile: TableFile;
   /** Why definitions are not the same here as in the table, by their names. */
   refusals: ReadonlyMap<string, string> = new Map();
   readonly #parts: SyncedDefinitionsParts;
@@ -71,8 +83,6 @@ export class SyncedDefinitions implements SharedDefinitions {
   #savingRevision: number;
   #appliedRevision = -1;
   #appliedMs = 0;
-  #restsUntilMs: number = Number.NEGATIVE_INFINITY;
-  #writtenDigest: string;
   #wasAlone: boolean | null = null;
   #hasFailedToSave = false;
 
@@ -86,16 +96,13 @@ export class SyncedDefinitions implements SharedDefinitions {
     this.#edits = parts.edits ?? new Map();
     this.table.merge(entries);
     this.#savingRevision = this.table.revision;
-    this.#writtenDigest = this.table.digest;
     this.exchange = new Exchange(this.table, send);
-    file.attach({
-      content: () => {
-        this.#writtenDigest = this.table.digest;
-        return formatFile(this.table.all());
-      },
-      saved: () => this.#saved(),
+    this.tableFile = new TableFile({
+      ...{ files: host.files, path: file.path, table: this.table },
+      saved: (mark) => this.#saved(mark),
       failed: (failure) => this.#saveFailed(failure),
     });
+    file.attach(this.tableFile);
   }
 
   get saveError(): string | null {
@@ -126,13 +133,18 @@ export class SyncedDefinitions implements SharedDefinitions {
     return saveError && `This node cannot save the ${kind} of the cluster: ${saveError}`;
   }
 
+  /** Why these changes cannot be recorded now; null if they can. */
+  refusalOf(changes: Changes): string | null {
+    const { kind, bytesMax } = this.#parts;
+    const limit = this.table.exceededLimit(changes, bytesMax());
+    const subject = kind === 'settings' ? 'Storing settings' : `cluster-sync-${kind}`;
+    return this.refusal ?? (limit && `${subject} allows at most ${limit}`);
+  }
+
   record(changes: Changes): string | null {
-    const { refusal } = this;
-    if (refusal !== null) return refusal;
-    const limit = this.table.exceededLimit(changes, this.#parts.bytesMax());
-    if (limit !== null) return `cluster-sync-${this.#parts.kind} allows at most ${limit}`;
-    this.#change(changes);
-    return null;
+    const refusal = this.refusalOf(changes);
+    if (refusal === null) this.#change(changes);
+    return refusal;
   }
 
   /** Makes the changed flags changes of the cluster. */
@@ -140,6 +152,7 @@ export class SyncedDefinitions implements SharedDefinitions {
     const changes = [...this.#edited()].filter(
       ([name, text]) => text !== this.table.get(name)?.text,
     );
+    if (this.#edits.size > 0) this.distrustStore();
     this.#edits = new Map();
     if (changes.length > 0) this.#change(new Map(changes));
   }
@@ -162,7 +175,7 @@ export class SyncedDefinitions implements SharedDefinitions {
     this.followMembership();
     if (membership.isAlone) table.adopt(changes);
     else table.change(changes, Math.floor(host.time.wallMs()));
-    if (table.liveCount < LARGE_TABLE_ENTRIES) this.#save();
+    this.#save();
     wake();
   }
 
@@ -171,11 +184,7 @@ export class SyncedDefinitions implements SharedDefinitions {
     const { file, host, wake } = this.#parts;
     const untilMs = host.time.monotonicMs() + CONFIRM_MS_MAX;
     const position = file.position + Number(this.table.revision !== this.#savingRevision);
-    this.#held.push({
-      replies,
-      position,
-      untilMs: Math.max(untilMs, this.#restsUntilMs + CONFIRM_MS_MAX),
-    });
+    this.#held.push({ replies, position, revision: this.table.revision, untilMs });
     wake();
   }
 
@@ -189,18 +198,13 @@ export class SyncedDefinitions implements SharedDefinitions {
     else if (this.#held.length > 0) wake();
   }
 
-  /** Does whatever is due. With `isUrgent`, a large table does not rest. */
-  update(isUrgent = false): void {
+  /** Does whatever is due. */
+  update(): void {
     const { host, membership } = this.#parts;
     const nowMs = host.time.monotonicMs();
     this.followMembership();
-    if (isUrgent || nowMs >= this.#restsUntilMs) {
-      const { liveCount, revision } = this.table;
-      const rests = liveCount >= LARGE_TABLE_ENTRIES && revision !== this.#savingRevision;
-      this.#apply(nowMs);
-      this.#save();
-      if (rests) this.#restsUntilMs = host.time.monotonicMs() + REST_MS_PER_ENTRY * liveCount;
-    }
+    this.#apply(nowMs);
+    this.#save();
     this.exchange.tick(nowMs, membership.members(), (member) => membership.isReachable(member));
     if (this.#held.length > 0) this.#release(nowMs);
   }
@@ -237,20 +241,31 @@ export class SyncedDefinitions implements SharedDefinitions {
     }
     const retries = this.refusals.size > 0 && nowMs - this.#appliedMs >= RETRY_MS;
     if (table.revision === this.#appliedRevision && !retries) return;
-    const before = store.list();
+    const names = this.#namesToApply();
+    const list = (): ReadonlyMap<string, string> =>
+      (names && store.listOf?.(names)) ?? store.list();
+    const before = list();
     const tooLarge = this.#adopt(before);
-    const newestFirst = table.all().sort((a, b) => compareEntries(b, a));
+    const entries = names === null ? table.all() : table.entriesOf(names);
+    const newestFirst = entries.sort((a, b) => compareEntries(b, a));
     const texts = newestFirst.map(({ name, text }) => [name, text] as const);
     const refusals = store.apply(new Map([...texts, ...this.#edited()]));
-    this.#report(before, new Map([...tooLarge, ...refusals]));
+    this.#report(before, list(), new Map([...tooLarge, ...refusals]));
     this.#appliedRevision = table.revision;
     this.#appliedMs = nowMs;
+  }
+
+  /** Those for which the store may differ from the table. Null: all. */
+  #namesToApply(): string[] | null {
+    const changed = this.#parts.store.listOf && this.table.namesSince(this.#appliedRevision);
+    return changed ? [...new Set([...changed, ...this.refusals.keys()])] : null;
   }
 
   /** Gives entries to the definitions that have none. Returns the reason for each that cannot have one. */
   #adopt(own: ReadonlyMap<string, string>): Map<string, string> {
     const { store, host, membership } = this.#parts;
     const refusals = new Map<string, string>();
+    const { revision } = this.table;
     for (const [name, text] of own) {
       if (this.knows(name) || store.isBuiltIn?.(name, text)) continue;
       const change = new Map([[name, text]]);
@@ -258,14 +273,18 @@ export class SyncedDefinitions implements SharedDefinitions {
       if (limit === null) this.table.adopt(change);
       else refusals.set(name, `The limit is ${limit}`);
     }
-    if (!membership.isAlone) this.table.join(Math.floor(host.time.wallMs()));
+    if (this.table.revision !== revision && !membership.isAlone)
+      this.table.join(Math.floor(host.time.wallMs()));
     return refusals;
   }
 
-  #report(before: ReadonlyMap<string, string>, refusals: ReadonlyMap<string, string>): void {
-    const { kind, store, log } = this.#parts;
+  #report(
+    before: ReadonlyMap<string, string>,
+    after: ReadonlyMap<string, string>,
+    refusals: ReadonlyMap<string, string>,
+  ): void {
+    const { kind, log } = this.#parts;
     const subject = kind === 'settings' ? 'The cluster' : `cluster-sync-${kind}`;
-    const after = store.list();
     const groups = {
       added: [...after.keys()].filter((name) => !before.has(name)),
       replaced: [...after.keys()].filter(
@@ -291,11 +310,11 @@ export class SyncedDefinitions implements SharedDefinitions {
     this.#parts.file.save();
   }
 
-  #saved(): void {
+  #saved({ digest, revision }: TableMark): void {
     const { file, log, wake } = this.#parts;
     if (this.#hasFailedToSave) log.warning(`${file.path} can be saved again`);
     this.#hasFailedToSave = false;
-    this.exchange.saved(this.#writtenDigest);
+    this.exchange.saved(digest, revision);
     wake();
   }
 
@@ -312,11 +331,11 @@ export class SyncedDefinitions implements SharedDefinitions {
 
   #release(nowMs: number): void {
     const { file, membership } = this.#parts;
-    const isConfirmed = !this.exchange.lagging.some((member) => membership.isReachable(member));
+    const confirmed = this.exchange.confirmedRevision((member) => membership.isReachable(member));
     for (const held of this.#held.splice(0)) {
       const isSaved = held.position <= file.savedPosition;
       if (!isSaved && file.failure !== null) held.replies.refuse();
-      else if (isSaved && (isConfirmed || nowMs >= held.untilMs)) held.replies.release();
+      else if (isSaved && (held.revision <= confirmed || nowMs >= held.untilMs)) held.replies.release();
       else this.#held.push(held);
     }
   }

@@ -1,12 +1,13 @@
 // The users of this node as the cluster changes them (`cluster-sync-users`). The text of a user is its rules, with hashes of passwords.
 
-import { AclError, DEFAULT_USER, type User, type Users } from '@slotmesh/acl';
-import type { DefinitionStore, SharedDefinitions } from '@slotmesh/commands';
+import { AclError, DEFAULT_USER, type User, type UserChange, type Users } from '@slotmesh/acl';
+import type { SharedDefinitions } from '@slotmesh/commands';
+import type { SyncedStore } from './synced-definitions.ts';
 
 /** For a user whose new rules this node cannot read. They may have withdrawn a password or a right, so the old ones must not stay. */
 const LOCKED = ['off', 'resetchannels', '-@all'];
 
-/** Each change of one user compares the texts of all. A user never changes, so its text is made once. */
+/** A user never changes, so its text is made once. */
 const texts = new WeakMap<User, string>();
 
 function textOf(user: User): string {
@@ -15,7 +16,7 @@ function textOf(user: User): string {
   return text;
 }
 
-export class UserStore implements DefinitionStore {
+export class UserStore implements SyncedStore {
   readonly isWritable = true;
   readonly #users: Users;
   #isApplying = false;
@@ -39,6 +40,11 @@ export class UserStore implements DefinitionStore {
     return new Map(this.#users.list().map((user) => [user.name, textOf(user)]));
   }
 
+  listOf(names: Iterable<string>): ReadonlyMap<string, string> {
+    const users = [...names].flatMap((name) => this.#users.get(name) ?? []);
+    return new Map(users.map((user) => [user.name, textOf(user)]));
+  }
+
   formerText(name: string): string | null {
     return this.#former.get(name) ?? null;
   }
@@ -60,24 +66,24 @@ export class UserStore implements DefinitionStore {
 
   apply(wanted: ReadonlyMap<string, string | null>): ReadonlyMap<string, string> {
     const refusals = new Map<string, string>();
-    const next = new Map(this.#users.list().map((user) => [user.name, user]));
+    const changes: UserChange[] = [];
     for (const [name, text] of wanted) {
-      const present = next.get(name);
+      const present = this.#users.get(name);
       if (present !== undefined && textOf(present) === text) continue;
       if (text === null) this.#former.delete(name);
       else this.#former.set(name, present === undefined ? 'off' : textOf(present));
       try {
-        if (text !== null) next.set(name, this.#users.build(name, text.split(' ')));
-        else if (name !== DEFAULT_USER) next.delete(name);
+        if (text !== null) changes.push({ name, user: this.#users.build(name, text.split(' ')) });
+        else if (name !== DEFAULT_USER) changes.push({ name, user: null });
       } catch (error) {
         if (!(error instanceof AclError)) throw error;
         refusals.set(name, error.reason);
-        if (present !== undefined) next.set(name, this.#users.build(name, LOCKED));
+        if (present !== undefined) changes.push({ name, user: this.#users.build(name, LOCKED) });
       }
     }
     this.#isApplying = true;
     try {
-      this.#users.replaceAll([...next.values()]);
+      this.#users.replaceSome(changes);
     } finally {
       this.#isApplying = false;
     }
