@@ -1,6 +1,7 @@
 // The two recommended setups. A preset only changes defaults, so any directive overrides it, wherever that stands.
 
 import { MIB, maxMemoryWithin } from './memory-sizes.ts';
+import type { Directive } from './table/directive.ts';
 import type { DirectiveName } from './table/names.ts';
 
 /** Values as CONFIG GET prints them. */
@@ -22,6 +23,15 @@ export const STORE_HISTORY: readonly (readonly [name: DirectiveName, value: stri
   ['slotmesh-aof-history-seconds', '86400'],
   ['slotmesh-aof-history-disk-percent', '25'],
 ];
+
+/** What a cluster that is founded without a flag for this directive has. A reset gives that value. */
+export function foundingDefaultOf(
+  config: { text(name: DirectiveName): string; defaultOf(directive: Directive): string },
+  directive: Directive,
+): string {
+  const history = config.text('slotmesh-preset') === 'store' ? STORE_HISTORY : [];
+  return history.find(([name]) => name === directive.name)?.[1] ?? config.defaultOf(directive);
+}
 
 /** `limitBytes` is the memory that the process may use; 0 if that is unknown. */
 export function presetDefaults(given: Given, limitBytes: number): Defaults {
