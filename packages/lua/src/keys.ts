@@ -44,7 +44,10 @@ export class KeyList {
 
   /** The list of one table. */
   copy(): KeyList {
-    return new KeyList([...this.names], false, this.#budget);
+    const list = new KeyList([...this.names], false, this.#budget);
+    list.removed = this.removed;
+    list.numbers = this.numbers;
+    return list;
   }
 
   /** The shared list with one more name; null if there are too many. */

@@ -17,6 +17,7 @@ import { structLibrary } from './libraries/struct.ts';
 import { tableLibrary } from './libraries/table.ts';
 import { type Hooks, useHooks } from './runtime/hooks.ts';
 import { enterHost } from './runtime/host-calls.ts';
+import { type Journal, journal } from './runtime/journal.ts';
 import { useStringMetatable } from './runtime/metatables.ts';
 import { DEPTH, NESTED, STEPS, stack } from './runtime/stack.ts';
 import { LuaTable } from './table.ts';
@@ -87,6 +88,8 @@ export class Lua {
   stringMetatable: LuaTable | undefined;
   /** The numbers of `math.random`. They begin as those of Redis do after its start. */
   readonly random: RandomNumbers = new RandomNumbers(FIRST_SEED);
+  /** Undoes what a call has changed in tables, and in the variables of libraries. @internal */
+  readonly journal: Journal = journal;
   readonly #options: LuaOptions;
   readonly #hooks: Hooks;
   readonly #steps: number;
@@ -94,6 +97,8 @@ export class Lua {
   readonly #codeCache = new CodeCache();
   /** Chunks that programs load have the pausable form, once a program had it. */
   #isPausable = false;
+  /** Variables can outlive a call, once the state has a library. */
+  #hasLibrary = false;
   #isCompiling = false;
   /** The account of all calls, one after the other. Executions in parts have their own. */
   readonly #callAccount: MemoryAccount = { takenBytes: 0, heapBytesBefore: undefined };
@@ -146,6 +151,7 @@ export class Lua {
     // Coroutines run the pausable form.
     const isPausable = options.isPausable || source.includes('coroutine');
     this.#isPausable ||= isPausable;
+    this.#hasLibrary ||= Boolean(options.isLibrary);
     const outer = this.#enter();
     this.#isCompiling = true;
     try {
@@ -166,6 +172,7 @@ export class Lua {
       chunkName: chunkNameOf(chunkName),
       isPausable,
       isLibrary,
+      isJournaled: this.#hasLibrary,
       onGarbage,
       globals: this.globals,
       changing: this.#changing,

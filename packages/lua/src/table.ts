@@ -7,7 +7,8 @@
 
 import { FieldName, KeyList } from './keys.ts';
 import { beforeGrowth, GROWTH_MASK } from './runtime/growth.ts';
-import { charge } from './runtime/memory.ts';
+import { journal } from './runtime/journal.ts';
+import { charge, requireRoom } from './runtime/memory.ts';
 import { TableLayout } from './table-layout.ts';
 import type { LuaThread } from './thread.ts';
 import type { LuaUserdata } from './userdata.ts';
@@ -79,6 +80,9 @@ const NUMBERS_MIN = 16;
 const TABLE_BYTES = 160;
 const ITEM_BYTES = 8;
 const KEY_BYTES = 48;
+/** The journal gets a step for each of a table's first changes in a call: this many, and one for this many entries. Then it gets a copy. */
+const STEPS_MIN = 4;
+const ENTRIES_PER_STEP = 16;
 
 /** The keys of tables that the host makes. Nothing follows them, so each table gets its own list. */
 const NO_KEYS = new KeyList([], true, { left: 0 });
@@ -105,6 +109,8 @@ export class LuaTable {
   /** For how many items and other keys its constructor has made room. A table of the host has grown from nothing. */
   private firstItemCount: number;
   private firstKeyCount: number;
+  /** See `runtime/journal.ts`. */
+  private stamp: number = journal.call;
 
   /** `items` are the values of the keys 1 to n. The table keeps the arrays. */
   constructor(items: LuaValue[] = [], keys: KeyList = NO_KEYS, values: LuaValue[] = NO_VALUES) {
@@ -192,6 +198,7 @@ export class LuaTable {
 
   /** Without metatables, as `rawset`. The key must be neither nil nor NaN. */
   set(key: LuaValue, value: LuaValue): void {
+    if (this.stamp !== journal.call) this.saveKey(key, value);
     if (this.layout !== null) this.layout.assign(key);
     else if (this.isIrregular(key, value)) this.beginLayout().assign(key);
     if (typeof key === 'number') {
@@ -211,6 +218,7 @@ export class LuaTable {
 
   /** {@link set} for a name of a program. */
   setField(field: FieldName, value: LuaValue): void {
+    if (this.stamp !== journal.call) this.saveKey(field.name, value);
     const before = this.field(field);
     if (before !== undefined && value !== undefined) this.values[field.place] = value;
     else if (this.layout !== null) this.set(field.name, value);
@@ -221,6 +229,7 @@ export class LuaTable {
   /** Sets a key as a program does it. False if a metamethod or an error has to decide. */
   put(key: LuaValue, value: LuaValue): boolean {
     if (typeof key === 'number' && value !== undefined && !this.readonly) {
+      if (this.stamp !== journal.call) return this.putNew(key, value);
       const { items } = this;
       const index = key | 0;
       if (index === key && index > 0 && index <= items.length && items[index - 1] !== undefined) {
@@ -249,7 +258,7 @@ export class LuaTable {
   /** {@link put} for a name of a program. */
   putField(field: FieldName, value: LuaValue): boolean {
     if (this.readonly) return false;
-    if (this.keys === field.keys && value !== undefined) {
+    if (this.keys === field.keys && value !== undefined && this.stamp === journal.call) {
       const { place } = field;
       if (place >= 0 && this.values[place] !== undefined) {
         this.values[place] = value;
@@ -298,6 +307,7 @@ export class LuaTable {
     }
     beforeGrowth(this.items.length, ITEM_BYTES);
     charge(ITEM_BYTES);
+    if (this.stamp !== journal.call) this.saveInsertion(key);
     this.items.splice(key - 1, 0, value);
     this.collectItems(this.items.length);
   }
@@ -306,6 +316,7 @@ export class LuaTable {
   removeItem(key: number): LuaValue {
     const { items, length } = this;
     if (this.layout === null) {
+      if (this.stamp !== journal.call) this.saveRemoval(key);
       if (length > this.lengthMax) this.lengthMax = length;
       return items.splice(key - 1, 1)[0];
     }
@@ -313,6 +324,63 @@ export class LuaTable {
     for (let at = key; at < length; at++) this.set(at, this.get(at + 1));
     this.set(length, undefined);
     return value;
+  }
+
+  /** Whether the journal needs a step that undoes the next change. */
+  private needsStep(): boolean {
+    if (this.stamp === journal.call) return false;
+    const stepsMax = STEPS_MIN + (this.items.length + this.values.length) / ENTRIES_PER_STEP;
+    if (journal.isRecording && journal.countChange(this) <= stepsMax) return true;
+    this.saveWhole();
+    return false;
+  }
+
+  private saveKey(key: LuaValue, value: LuaValue): void {
+    if (this.movesKeys(key, value)) this.saveWhole();
+    if (!this.needsStep()) return;
+    const before = this.get(key);
+    journal.add(() => this.set(key, before));
+  }
+
+  /** Whether an assignment moves the end of the items past other keys. A step would bring those back in another order. */
+  private movesKeys(key: LuaValue, value: LuaValue): boolean {
+    const { length } = this.items;
+    if (value !== undefined) return key === length + 1 && this.get(length + 2) !== undefined;
+    return key === length && length > 1 && this.items[length - 2] === undefined;
+  }
+
+  // A later hole gives the table a layout, which may then find another border. So these two steps do not ask for the length.
+  private saveInsertion(key: number): void {
+    if (this.needsStep()) journal.add(() => this.items.splice(key - 1, 1));
+  }
+
+  private saveRemoval(key: number): void {
+    const value = this.get(key);
+    if (this.needsStep()) journal.add(() => this.items.splice(key - 1, 0, value));
+  }
+
+  /** To be called before the metatable is replaced. @internal */
+  saveMetatable(): void {
+    const { metatable } = this;
+    if (this.needsStep()) journal.add(() => Object.assign(this, { metatable }));
+  }
+
+  /** To be called before many entries move. The present call needs no further step for this table. @internal */
+  saveWhole(): void {
+    if (this.stamp === journal.call) return;
+    if (journal.isRecording) journal.add(this.restorer());
+    this.stamp = journal.call;
+  }
+
+  /** The layout is not copied: it holds no values, and finds a border in any state. */
+  private restorer(): () => void {
+    const bytes = (this.items.length + 2 * this.values.length) * ITEM_BYTES;
+    requireRoom(bytes);
+    charge(bytes);
+    const { metatable, lengthMax, layout } = this;
+    const [items, values] = [this.items.slice(), this.values.slice()];
+    const keys = this.keys.isShared ? this.keys : this.keys.copy();
+    return () => Object.assign(this, { items, keys, values, metatable, lengthMax, layout });
   }
 
   private pushItem(value: LuaValue): void {
@@ -396,12 +464,15 @@ export class LuaTable {
     if (count === 0) return false;
     const length = later[count - 1]!;
 
+    this.saveWhole();
     while (this.items.length < length) this.pushItem(this.get(this.items.length + 1));
     for (const moved of later.slice(0, count)) if (moved !== key) this.forget(moved);
     return length >= key;
   }
 
   private compact(): void {
+    // Keys that a step brings back would lose their order.
+    this.saveWhole();
     const { values } = this;
     const { names } = this.keys;
     const kept = new KeyList([], false);

@@ -10,6 +10,11 @@ export class ScriptWithdrawal extends Error {
   override readonly name = 'ScriptWithdrawal';
 }
 
+/** The script is to begin again in the form that can be paused, without a pause. */
+export class ScriptRestart extends Error {
+  override readonly name = 'ScriptRestart';
+}
+
 /** The script is to begin again, and to run in parts. */
 export class ScriptPause extends Error {
   override readonly name = 'ScriptPause';

@@ -5,6 +5,9 @@
 // parts, in turns of its own. The server goes on meanwhile, and tells clients that it is busy. A script that was slow begins in that form
 // the next time.
 //
+// What a function has changed in its library's variables is undone before it begins again (`lua/src/runtime/journal.ts`). Resuming a
+// coroutine or an iterator of an earlier call cannot be undone, so the function begins again right before that.
+//
 // A host may need its turns earlier (ports/slow-script-port.ts). Its slice then takes the place of the threshold. Many scripts in one turn
 // can use up a slice too, and the next ones of that turn begin in the form that can be paused.
 
@@ -25,7 +28,7 @@ import type { PausedScript } from '../engine/script-host.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { heapBytesOfText, TEXT_OVERHEAD_BYTES } from './long-text.ts';
 import { ScriptCalls } from './script-calls.ts';
-import { ScriptEnd, ScriptPause, ScriptWithdrawal } from './script-ends.ts';
+import { ScriptEnd, ScriptPause, ScriptRestart, ScriptWithdrawal } from './script-ends.ts';
 import { errorMessage, failureText } from './script-errors.ts';
 import type { ScriptMemory } from './script-memory.ts';
 import { TextCache } from './text-cache.ts';
@@ -137,6 +140,10 @@ export class ScriptRunner {
     }
   };
 
+  readonly #restart = (): void => {
+    if (this.calls.mayPause) throw new ScriptRestart();
+  };
+
   #startTiming(nowUs: number): void {
     const sliceUs = this.#sliceUs;
     this.#startedUs = nowUs;
@@ -183,16 +190,20 @@ export class ScriptRunner {
         this.#runPart(context, Math.min(this.#limitUs, this.#leftUs));
         return;
       }
+      if (!kind.isEval && calls.mayPause) lua.journal.begin(this.#restart);
       const keys = tableOfArguments(args, FIRST_KEY, FIRST_KEY + keyCount);
       if (keyCount > 0) calls.expectKey(keys.items[0] as string, FIRST_KEY);
       const parameters = kind.prepare(runnable, keys, args);
       this.#answer(context, firstOf(lua.call(runnable.run, ...parameters)));
     } catch (error) {
-      if (error instanceof ScriptPause) {
-        this.#beginAgain(context, args, task);
+      if (error instanceof ScriptPause || error instanceof ScriptRestart) {
+        lua.journal.undo();
+        this.#beginAgain(context, args, task, error instanceof ScriptPause);
         return;
       }
       this.#answerFailure(context, error);
+    } finally {
+      lua.journal.end();
     }
     this.#end();
   }
@@ -234,10 +245,12 @@ export class ScriptRunner {
     );
   }
 
-  #beginAgain(context: CommandContext, args: Arguments, task: ScriptTask): void {
+  #beginAgain(context: CommandContext, args: Arguments, task: ScriptTask, pauses: boolean): void {
     try {
       this.#beginInParts(args, task);
-      this.#pause(context);
+      const elapsedUs = this.#server.ports.clock.monotonicUs() - this.#startedUs;
+      if (pauses) this.#pause(context);
+      else this.#runPart(context, Math.min(this.#limitUs - elapsedUs, this.#leftUs));
     } catch (error) {
       this.#answerFailure(context, error);
       this.#end();

@@ -2,6 +2,7 @@
 
 import { charge } from '../runtime/memory.ts';
 import type { Frame, Site, Sites } from '../runtime/stack.ts';
+import type { Variable } from '../syntax/ast.ts';
 import { LuaTable } from '../table.ts';
 import type { LuaFunction, LuaValue } from '../values.ts';
 import type { CodeCache } from './code-cache.ts';
@@ -16,6 +17,8 @@ export interface ChunkSurroundings {
   readonly changing: ReadonlySet<string>;
   /** Where the chunk shares its code with others that differ only in their literals. Null: it gets its own. */
   readonly codeCache: CodeCache | null;
+  /** Its variables may outlive a call, so the journal has to see their changes. */
+  readonly isJournaled: boolean;
 }
 
 export class ChunkParts {
@@ -32,6 +35,11 @@ export class ChunkParts {
   constructor(chunkName: string, surroundings: ChunkSurroundings) {
     this.#chunkName = chunkName;
     this.#surroundings = surroundings;
+  }
+
+  /** Whether the variable has a stamp for the journal. */
+  isStamped({ assigned, captured }: Variable): boolean {
+    return assigned && captured && this.#surroundings.isJournaled;
   }
 
   site(

@@ -4,6 +4,7 @@ import { LuaError } from '../errors.ts';
 import { FieldName, KeyList } from '../keys.ts';
 import { traversal } from '../libraries/traversal.ts';
 import { index, indexField, setIndex } from '../runtime/access.ts';
+import { journal } from '../runtime/journal.ts';
 import { charge, memoryTaken, requireRoom } from '../runtime/memory.ts';
 import * as operations from '../runtime/operations.ts';
 import * as program from '../runtime/program.ts';
@@ -30,6 +31,7 @@ import { writeFunction, writePlainMain } from './statement-writer.ts';
 const SURROUNDINGS: Readonly<Record<string, unknown>> = {
   S: stack,
   F: owners,
+  J: journal,
   TAIL_DEPTH,
   TAIL_CALL,
   NOTHING,

@@ -5,6 +5,7 @@
 // | name | meaning |
 // |---|---|
 // | `v1` | a local variable |
+// | `u1`, `J` | the stamp of a variable, and the journal that reads it |
 // | `t1` | an intermediate value |
 // | `k1`, `c1` | the name of a field, a constant |
 // | `a1`, `i1` and others | the state of a loop, by the number of its variable |

@@ -56,8 +56,9 @@ class StatementWriter extends CallWriter {
     if (isVararg && this.#usesRest()) names.push('...rest');
     const head =
       this.form === 'plain' ? `(${names.join(', ')}) => {` : `function* (${names.join(', ')}) {`;
+    const stamps = this.#stamps(this.#argTable ? [...parameters, this.#argTable] : parameters);
     const end = endsWithReturn(block) ? '' : `${this.#leave()}return NOTHING;`;
-    return `${head}\n${this.#prologue()}${statements}${end}\n}`;
+    return `${head}\n${this.#prologue()}${stamps}${statements}${end}\n}`;
   }
 
   protected override functionText(body: FunctionBody): string {
@@ -98,6 +99,20 @@ class StatementWriter extends CallWriter {
     return `${code}let ${this.variable(argTable)} = ${this.body.usesVarargs ? 'undefined' : 'argTable(rest)'};\n`;
   }
 
+  /** Declares the stamps of new variables. */
+  #stamps(variables: readonly Variable[]): string {
+    const stamped = variables.filter((variable) => this.parts.isStamped(variable));
+    return stamped.map(({ id }) => `let u${id} = J.call;\n`).join('');
+  }
+
+  /** Precedes an assignment. The variable's own function has begun in the present call, or runs in a coroutine, which cannot be undone. */
+  #save(target: Target): string {
+    if (target.kind !== 'local' || !target.upvalue || !this.parts.isStamped(target.variable))
+      return '';
+    const [name, stamp] = [this.variable(target.variable), `u${target.variable.id}`];
+    return `if (${stamp} !== J.call) ${stamp} = J.saveVariable(${name}, (old) => { ${name} = old; });\n`;
+  }
+
   /** Gives back the part of the shadow stack. */
   #leave(): string {
     return this.frame.isPushed ? 'S[0] = D; ' : '';
@@ -110,11 +125,11 @@ class StatementWriter extends CallWriter {
   #statement(statement: Statement): string {
     switch (statement.kind) {
       case 'local':
-        return this.#local(statement);
+        return this.#stamps(statement.variables) + this.#local(statement);
       case 'localFunction':
-        return this.#localFunction(statement);
+        return this.#stamps([statement.variable]) + this.#localFunction(statement);
       case 'assign':
-        return this.#assign(statement);
+        return statement.targets.map((one) => this.#save(one)).join('') + this.#assign(statement);
       case 'call':
         return this.#callStatement(statement.call);
       case 'do':
@@ -317,7 +332,7 @@ class StatementWriter extends CallWriter {
     if (by.kind === 'number') test = by.value > 0 ? up : down;
     const first = isCounted ? `a${id}` : `a${id} - d${id} + d${id}`;
     if (!variable.assigned) variable.type = 'number';
-    return `{\n${code}for (let i${id} = ${first}; ${test}; i${id} += d${id}) {\n${this.#step()}let ${this.variable(variable)} = i${id};\n${this.block(block)}}\n}\n`;
+    return `{\n${code}for (let i${id} = ${first}; ${test}; i${id} += d${id}) {\n${this.#step()}let ${this.variable(variable)} = i${id};\n${this.#stamps([variable])}${this.block(block)}}\n}\n`;
   }
 
   /** `pairs` and `ipairs` go through a table without calling their functions. */
@@ -337,7 +352,7 @@ class StatementWriter extends CallWriter {
     code += `} else {\nS[E] = ${number};\nif (isArray(${results} = f${id}(o${id}, j${id}))) {\n${results} = ${this.allOf(results)};\n`;
     code += names.map((name, i) => `${name} = ${results}[${i}];\n`).join('');
     code += `} else ${first} = ${results};\nif (${first} === undefined) break;\nj${id} = ${first};\n}\n`;
-    return `${code}${this.#step()}${this.block(block)}}\n}\n`;
+    return `${code}${this.#step()}${this.#stamps(variables)}${this.block(block)}}\n}\n`;
   }
 
   #return(values: readonly Expression[]): string {

@@ -63,6 +63,7 @@ function setmetatable(...args: LuaValue[]): LuaValue {
     throw callError('cannot change a protected metatable');
   }
   checkWritable(table);
+  table.saveMetatable();
   table.metatable = metatable;
   return table;
 }

@@ -3,6 +3,7 @@
 import { argumentError, callError, LuaError } from '../errors.ts';
 import { made } from '../runtime/growth.ts';
 import { enterHost, leaveHost } from '../runtime/host-calls.ts';
+import { journal } from '../runtime/journal.ts';
 import { charge } from '../runtime/memory.ts';
 import { withPausable, yieldError } from '../runtime/program.ts';
 import { HELD, placeOfCall, stack } from '../runtime/stack.ts';
@@ -29,6 +30,8 @@ const COROUTINE_BYTES = 1500;
 
 class Coroutine extends LuaThread {
   readonly part: StackPart = new StackPart();
+  /** See `runtime/journal.ts`. */
+  readonly stamp: number = journal.call;
   readonly #body: PausableFunction;
   #run: PausableRun | undefined;
 
@@ -53,6 +56,8 @@ let running: Coroutine | undefined;
 
 /** What a coroutine has yielded or returned; undefined if it only pauses. */
 function step(coroutine: Coroutine, args: readonly LuaValue[]): readonly LuaValue[] | undefined {
+  // A generator cannot be copied.
+  if (coroutine.stamp !== journal.call) journal.noteIrreversible();
   const depth = enterHost();
   const before = running;
   if (before !== undefined) before.status = 'normal';

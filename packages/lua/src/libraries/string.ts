@@ -2,6 +2,7 @@
 
 import { argumentError, callError } from '../errors.ts';
 import { made } from '../runtime/growth.ts';
+import { journal } from '../runtime/journal.ts';
 import { requireRoom } from '../runtime/memory.ts';
 import { textOfBytes } from '../strings/bytes.ts';
 import { addCaptures, captureOf, matchStart, runsOf, search } from '../strings/matching.ts';
@@ -84,7 +85,9 @@ function gmatch(...args: LuaValue[]): LuaFunction {
   const pattern = patternOf(source[0] === '^' ? `%${source}` : source);
   if (pattern.run !== null) return runsOf(pattern.run, text);
   let from = 0;
+  const stamp = journal.call;
   return () => {
+    if (stamp !== journal.call) journal.noteIrreversible();
     const end = from <= text.length ? search(pattern, text, from) : -1;
     if (end < 0) {
       from = text.length + 1;

@@ -124,6 +124,7 @@ function sort(...args: LuaValue[]): LuaResults {
   const table = tableArgument(args[0], 1, args.length);
   const compare = args[1] === undefined ? undefined : functionArgument(args[1], 2, args.length);
   checkWritable(table);
+  table.saveWhole();
   sortTable(table, compare);
   return NOTHING;
 }

@@ -3,6 +3,7 @@
 // The search goes back and tries the next way where C does. Such a search can take for ever, so its steps are counted.
 
 import { callError } from '../errors.ts';
+import { journal } from '../runtime/journal.ts';
 import { countSteps } from '../runtime/steps.ts';
 import { type LuaFunction, type LuaValue, NOTHING } from '../values.ts';
 import type { CharacterSet } from './character-sets.ts';
@@ -67,7 +68,9 @@ function searchRun(set: CharacterSet, text: string, from: number): number {
 /** The function that `string.gmatch` returns for such a pattern. */
 export function runsOf(set: CharacterSet, text: string): LuaFunction {
   let from = 0;
+  const stamp = journal.call;
   return () => {
+    if (stamp !== journal.call) journal.noteIrreversible();
     const start = endOfRun(set, 0, text, from);
     if (start >= text.length) {
       from = start;
