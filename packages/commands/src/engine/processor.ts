@@ -237,7 +237,7 @@ export class Processor {
     }
     const link = session.receipts;
     const mayWait = link?.share?.isFull && command !== null;
-    if (link?.isWaiting || (mayWait && server.receipts.backpressure.holds(link))) {
+    if (link?.isWaiting || (mayWait && server.receipts.backpressure.holds(session, link, args))) {
       this.#keep(session, args);
       // An ACK has made room, and blocked clients get it first.
       if (server.waiting.hasChangedKeys && !this.availability.isBusy) this.#keyWaits.serve();

@@ -40,6 +40,8 @@ export class ReceiptState {
   countedBytes = 0;
   /** The link's commands are kept on its session, until the proxy has acknowledged enough. */
   isWaiting = false;
+  /** A wait has lasted too long, or an ACK is overdue. The link's next write is refused, unless it is a transaction with WATCH. */
+  isTurnedAway = false;
   /** Of the kept commands after the first one. */
   keptBytes = 0;
 

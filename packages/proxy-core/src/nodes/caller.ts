@@ -13,6 +13,9 @@ import type { SharedLinks } from './shared-links.ts';
 /** Something that sends commands to the nodes. All its commands for one node take the same connection, unless they go alone. */
 export abstract class Caller extends RoutedClient {
   abstract linkTo(node: ClusterNode, request: RoutedRequest): RequestLink;
+
+  /** Its client has given up. A write may be waiting in a node, on a connection that only this caller uses. */
+  recall(): void {}
 }
 
 /** Uses connections that it shares with others. */
@@ -96,7 +99,10 @@ export class SharedCaller extends Caller {
 
   /** The client is gone, and all that is still to be sent for it has waited for an outage. */
   abandon(): void {
-    if (!this.isAbandoned) for (const link of this.links) link.recall();
+    if (!this.isAbandoned) {
+      for (const link of this.links) link.recall();
+      for (const delegate of this.#delegates ?? []) delegate.recall();
+    }
     this.outageMs = Number.POSITIVE_INFINITY;
     this.#informAll();
   }

@@ -79,6 +79,11 @@ export class PinnedCaller extends Caller {
     else if (!this.#link?.awaitsReceipts) resume(NO_REPLY);
   }
 
+  /** Only for a transaction with WATCH. A command that blocks is interrupted instead. */
+  override recall(): void {
+    if (this.lostReply !== null && this.#link?.isOpen) this.#link.recall();
+  }
+
   /** Closes the connection. The caller goes on, and gets another one if it may. */
   disconnect(): void {
     this.#giveBack(false);

@@ -6,8 +6,12 @@
 // The ACK arrives behind the commands that wait. So a waiting link is still read: its commands are kept on the session, and an ACK among
 // them counts at once.
 //
-// A wait is short, because the client of a waiting write may leave. After it the link is fenced, and the proxy repeats the refused writes.
-// A proxy that sees such a client give up ends the wait at once, with RECALL.
+// A wait is short, because the client of a waiting write may leave. After it the link is turned away, and the proxy repeats the refused
+// writes. A proxy that sees such a client give up ends the wait at once, with RECALL.
+//
+// A transaction with WATCH cannot be repeated, so its link is never turned away. That link has one client and one request in flight.
+// Only its EXEC waits, until its turn comes or the proxy recalls it.
+//
 // A proxy that does not name itself sends no ACK without a command. Its links never wait, and only the table's limits bound them.
 
 import { RECEIPTS_COMMAND } from '@slotmesh/command-table/internal';
@@ -53,12 +57,16 @@ export class Backpressure {
     this.#shares.set(name, share);
     share.links.add(state);
     state.share = share;
-    if (!share.isStuck) return;
-    // The proxy is alive, so the links that owe an ACK have broken unnoticed. They must not stop the proxy's other links.
+    if (share.isStuck) this.#writeOff(share);
+  }
+
+  /** The links that owe an ACK may have broken unnoticed. They must not stop the proxy's other links. */
+  #writeOff(share: ProxyShare): void {
     for (const link of share.links) {
       if (link.countedBytes === 0) continue;
-      link.isFenced = true;
-      this.leave(link);
+      link.isTurnedAway = true;
+      this.#endWait(link, share);
+      this.count(link, 0);
     }
   }
 
@@ -93,9 +101,10 @@ export class Backpressure {
   }
 
   /** Whether the link's next command has to wait. Waiting links take turns, so that a long pipeline does not starve the others. */
-  holds(state: ReceiptState): boolean {
+  holds(session: Session, state: ReceiptState, args: Arguments): boolean {
     const { share } = state;
-    if (share === null || state.isFenced) state.isWaiting = false;
+    const passes = isWatching(session) ? !isWord(args, 0, 'EXEC') : state.isTurnedAway;
+    if (share === null || state.isFenced || passes) state.isWaiting = false;
     else state.isWaiting = share.isFull || (share.queue.has(state) && firstOf(share) !== state);
     if (share === null) return false;
     if (state.isWaiting) share.queue.add(state);
@@ -118,7 +127,7 @@ export class Backpressure {
 
   /** Whether the first kept command of the link may run now. The caller then removes it. */
   releases(session: Session, state: ReceiptState): boolean {
-    if (this.holds(state)) return false;
+    if (this.holds(session, state, session.kept[0])) return false;
     if (session.kept.length > 1) state.keptBytes -= weightOf(session.kept[1]);
     return true;
   }
@@ -133,12 +142,15 @@ export class Backpressure {
         this.#parts.waiting.awaitedKeys.resumePostponed();
       }
       for (const state of share.queue) {
-        const kept = this.#sessions.get(state.id)?.kept ?? [];
+        const session = this.#sessions.get(state.id);
+        const kept = session?.kept ?? [];
         for (let i = kept.length - 1; kept[i]?.waitsSinceUs === null; i--)
           kept[i].waitsSinceUs = nowUs;
         if (nowUs - (kept[0]?.waitsSinceUs ?? nowUs) < WAIT_US_MAX) continue;
-        state.isFenced = true;
-        this.#endWait(state, share);
+        if (session === undefined || !isWatching(session)) {
+          state.isTurnedAway = true;
+          this.#endWait(state, share);
+        } else if (share.isStuck) this.#writeOff(share);
       }
     }
   }
@@ -160,6 +172,10 @@ export class Backpressure {
     if (session.transport.resume === undefined) this.#parts.waiting.unresumed.push(session);
     else session.transport.resume();
   }
+}
+
+export function isWatching({ names }: Session): boolean {
+  return names.watched.count > 0;
 }
 
 function firstOf({ queue }: ProxyShare): ReceiptState | undefined {

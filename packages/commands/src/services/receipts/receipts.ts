@@ -28,7 +28,7 @@ import type { DurableReplies } from '../propagation/durable-replies.ts';
 import type { FilePositions } from '../propagation/file-positions.ts';
 import type { Settings } from '../settings.ts';
 import { isUndecided } from '../undecided-node.ts';
-import { Backpressure } from './backpressure.ts';
+import { Backpressure, isWatching } from './backpressure.ts';
 import { PROXY_BYTES_MAX, tableBytesMax } from './limits.ts';
 import { ID_BYTES, NoteKind, NoteWriter } from './notes.ts';
 import { type LinkReceipts, ReceiptTable } from './receipt-table.ts';
@@ -117,9 +117,12 @@ export class Receipts {
     const leads = !durableReplies?.isDown && !durableReplies?.isCandidate;
     const isCurrent = state.era === null || (state.tenure === durableReplies && leads);
     if (!isCurrent || state.isFenced || state.era !== this.#era) return RECEIPTS_CLOSED;
+    // No earlier write of the link was refused, or the link would be fenced.
+    if (isWatching(session)) state.isTurnedAway = false;
+    if (state.isTurnedAway) return RECEIPTS_CLOSED;
     this.#lookForStall();
     // A client that blocks or watches has the connection to itself, and the proxy closes it when that client leaves.
-    const isShared = session.waitsFor === null && session.names.watched.count === 0;
+    const isShared = session.waitsFor === null && !isWatching(session);
     if (this.#stalls.fences(state) && isShared) return RECEIPTS_CLOSED;
     state.hasWritten = true;
     return null;

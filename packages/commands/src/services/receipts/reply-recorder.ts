@@ -106,10 +106,10 @@ export class ReplyRecorder {
     else reply.readLast(size, (bytes, start, end) => parts.push(bytes.slice(start, end)));
   }
 
-  #hasRoom({ replies, share, isFenced }: ReceiptState, size: number): boolean {
+  #hasRoom({ replies, share, isFenced, isTurnedAway }: ReceiptState, size: number): boolean {
     const factor = size <= SHORT_BYTES ? SHORT_FACTOR : 1;
     const needed = size + ENTRY_BYTES;
-    const isBounded = share !== null && !isFenced;
+    const isBounded = share !== null && !isFenced && !isTurnedAway;
     return (
       (isBounded || replies.usedBytes + needed <= factor * UNBOUNDED_LINK_BYTES_MAX) &&
       (this.usedBytes + needed <= REPLY_BYTES_MAX ||
