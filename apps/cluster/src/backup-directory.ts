@@ -14,8 +14,8 @@ import {
 import { join } from 'node:path';
 import type { BackupFile, BackupFolder } from '@slotmesh/operator';
 
-/** A restore sends the commands of one chunk at a time. */
-const CHUNK_BYTES = 256 * 1024;
+/** A batch of a restore ends with its chunk, so a chunk should hold several. */
+const CHUNK_BYTES = 4 * 1024 * 1024;
 /** A backup has all data of the cluster, so only its owner may read it. */
 const FILE_MODE = 0o600;
 

@@ -1,6 +1,8 @@
+// Hot path: per key of a restore; bench in apps/slotmesh/bench/restore.bench.ts.
+//
 // The keys that a cluster must have after the restore of an RDB file, and until when. Keeps no values.
 
-import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
+import { keySlotOfRange, SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
 import {
   NO_EXPIRY,
   type RdbEntryHead,
@@ -9,16 +11,22 @@ import {
   type RdbTime,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
+import type { CommandArgument } from '@slotmesh/resp';
+import type { ClusterReply, ClusterTask } from '@slotmesh/slot-migration';
+import { ByteCopies } from './byte-copies.ts';
 import type { KeyCommand } from './key-commands.ts';
 
-/** EXISTS for one key. */
-export interface ExpectedKey extends KeyCommand {
+export interface ExpectedKey extends Omit<KeyCommand, 'command'> {
+  readonly key: Uint8Array;
   /** Unix time at which the key expires, or the last of its fields. Infinite if it stays. */
   readonly goneAtMs: number;
 }
 
-/** The keys of this many bytes of the file are looked up together. */
+/** The file is decoded in steps of this size. */
 const STEP_BYTES = 32 * 1024;
+/** A batch ends with the step that reaches this number of keys, or with its chunk. */
+const BATCH_KEYS = 10_000;
+const KEYS_PER_COMMAND_MAX = 1000;
 
 /** The keys of the file that are in `slots`, in batches. @throws RdbError */
 export function* expectedKeys(
@@ -26,18 +34,23 @@ export function* expectedKeys(
   slots: SlotSet,
 ): Generator<ExpectedKey[]> {
   const batch: ExpectedKey[] = [];
+  const copies = new ByteCopies();
   const expectationOf = (head: RdbEntryHead): ExpectedKey | null => {
     const { database, keyBytes, keyStart, keyEnd, expireAtMs } = head;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
     if (!slots.has(slot)) return null;
-    const command = ['EXISTS', new Uint8Array(keyBytes.subarray(keyStart, keyEnd))];
-    return { slot, database, command, goneAtMs: endOf(expireAtMs) };
+    const key = copies.of(keyBytes, keyStart, keyEnd);
+    return { slot, database, key, goneAtMs: endOf(expireAtMs) };
   };
   let collection: ExpectedKey | null = null;
   /** Null while the collection has shown no field. */
   let lastFieldMs: number | null = null;
   const collections: RdbEntryVisitor = {
     ...SKIP_COLLECTIONS,
+    string(head) {
+      const key = expectationOf(head);
+      if (key !== null) batch.push(key);
+    },
     key(head) {
       collection = expectationOf(head);
       lastFieldMs = null;
@@ -61,9 +74,35 @@ export function* expectedKeys(
         const key = event.kind === 'entry' ? expectationOf(event) : null;
         if (key !== null) batch.push(key);
       }
-      if (batch.length > 0) yield batch.splice(0);
+      if (batch.length >= BATCH_KEYS) yield batch.splice(0);
     }
+    if (batch.length > 0) yield batch.splice(0);
   }
+}
+
+/** Those of the keys that do not exist. One EXISTS counts the keys of a slot, and only a count that is too low needs one for each. */
+export function* absentKeys(
+  send: (commands: readonly KeyCommand[]) => ClusterTask<ClusterReply[]>,
+  keys: readonly ExpectedKey[],
+): ClusterTask<ExpectedKey[]> {
+  type Lookup = KeyCommand & { readonly command: CommandArgument[]; readonly keys: ExpectedKey[] };
+  const lookups: Lookup[] = [];
+  const byPlace = new Map<number, Lookup>();
+  for (const one of keys) {
+    const { slot, database } = one;
+    let lookup = byPlace.get(database * SLOT_COUNT + slot);
+    if (lookup === undefined || lookup.keys.length === KEYS_PER_COMMAND_MAX) {
+      lookup = { slot, database, command: ['EXISTS'], keys: [] };
+      byPlace.set(database * SLOT_COUNT + slot, lookup);
+      lookups.push(lookup);
+    }
+    lookup.command.push(one.key);
+    lookup.keys.push(one);
+  }
+  const counts = yield* send(lookups);
+  const doubted = lookups.flatMap(({ keys: own }, i) => (counts[i] === own.length ? [] : own));
+  const replies = yield* send(doubted.map((one) => ({ ...one, command: ['EXISTS', one.key] })));
+  return doubted.filter((_, i) => replies[i] === 0);
 }
 
 function endOf(expireAtMs: RdbTime): number {

@@ -1,8 +1,10 @@
+// Hot path: per key of a restore; bench in apps/slotmesh/bench/restore.bench.ts.
+//
 // Turns an RDB file into commands that every server takes, whichever has written the file. A collection or a long string becomes
 // many small commands, so the target does not need it in one piece. The commands of a key replace it, so they can be
 // repeated from their beginning.
 
-import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
+import { keySlotOfRange, SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
 import {
   dumpPayload,
   NO_EXPIRY,
@@ -19,6 +21,7 @@ import {
 } from '@slotmesh/rdb';
 import { type CommandArgument, formatDouble } from '@slotmesh/resp';
 import type { Command } from '@slotmesh/slot-migration/internal';
+import { ByteCopies } from './byte-copies.ts';
 import { RestoredStream } from './restored-stream.ts';
 import { stagingKeyOf } from './staging.ts';
 
@@ -52,18 +55,25 @@ export interface KeyCommandOptions {
   readonly online?: 'missing' | 'replace' | undefined;
   /** The name under which this run builds a value of several commands. Without it and `online`, a value is built in place. */
   readonly stagingKeyOf?: (slot: number) => Uint8Array;
+  /** Lasting strings of one slot become one MSET, which costs a node half as much as their SETs. */
+  readonly joinsStrings?: boolean;
   /** Leaves out the keys for which it is false. */
   readonly wants?: (database: number, key: Uint8Array) => boolean;
 }
 
-const ARGUMENTS_MAX = 1000;
+/** A staged value of several pieces costs two round trips, so a piece has to be worth them. */
+const ARGUMENTS_MAX = 8000;
 const COMMAND_BYTES_MAX = 256 * 1024;
+/** An MSET takes no further key at this size. A node checks its `maxmemory` only before the whole command. */
+const JOINED_BYTES = 32 * 1024;
 /** A batch ends with the command that reaches this size. */
 const BATCH_BYTES = 2 * 1024 * 1024;
 /** What an argument takes on the JavaScript heap besides its bytes. */
 const ARGUMENT_BYTES = 64;
 /** The file is decoded in steps of this size, because compressed elements can be 50 times as large. */
 const STEP_BYTES = 4 * 1024;
+
+const NO_NAME: Uint8Array = new Uint8Array(0);
 
 const ADD: Readonly<Record<RdbCollectionType, string>> = {
   list: 'RPUSH',
@@ -74,10 +84,16 @@ const ADD: Readonly<Record<RdbCollectionType, string>> = {
 };
 
 interface Key extends Omit<KeyCommand, 'command'> {
-  /** Where the value is built, and where it belongs. */
-  readonly name: Uint8Array;
+  /** Where the value is built. Null until its first command. */
+  name: Uint8Array | null;
   readonly finalName: Uint8Array;
   readonly expireAtMs: RdbTime;
+}
+
+/** The SET or MSET of the present batch that takes further strings of its slot. */
+interface Joined {
+  readonly command: CommandArgument[];
+  bytes: number;
 }
 
 /** Turns the chunks of an RDB file into commands. */
@@ -94,17 +110,19 @@ export class KeyCommands implements RdbEntryVisitor {
   #fullBatches: CommandBatch[] = [];
   #commands: KeyCommand[] = [];
   #batchBytes = 0;
+  readonly #copies = new ByteCopies();
+  /** By database and slot. */
+  readonly #joined = new Map<number, Joined>();
   #publishes = false;
   /** The commands so far that have added to the present value. */
   #pieces = 0;
   /** Null while a key is left out. */
   #key: Key | null = null;
-  #add = '';
-  /** The arguments of the next command that adds elements, and their size. */
+  /** The next command that adds elements, and their size. Its key is set when it is complete. */
   #elements: CommandArgument[] = [];
   #bytes = 0;
-  /** Commands that follow it. */
-  #expiries: Command[] = [];
+  /** Its fields that expire. */
+  readonly #expiries: [field: Uint8Array, atMs: number][] = [];
   #stream: RestoredStream | null = null;
 
   constructor(options: KeyCommandOptions) {
@@ -117,7 +135,7 @@ export class KeyCommands implements RdbEntryVisitor {
     for (let at = 0; at < chunk.length; at += STEP_BYTES) {
       reader.push(chunk.subarray(at, at + STEP_BYTES));
       for (let event = reader.next(); event !== null; event = reader.next()) {
-        if (event.kind === 'entry') this.#single(event);
+        if (event.kind === 'entry') this.#module(event);
       }
       if (at + STEP_BYTES >= chunk.length) this.#endBatch();
       yield* this.#fullBatches.splice(0);
@@ -130,99 +148,125 @@ export class KeyCommands implements RdbEntryVisitor {
     this.#fullBatches.push({ commands, keysDone, publishes });
     this.#publishes = false;
     this.#commands = [];
+    this.#joined.clear();
     this.#batchBytes = 0;
   }
 
   key({ database, keyBytes, keyStart, keyEnd, expireAtMs }: RdbEntryHead): void {
     this.#key = null;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
-    const { slots, skip, online, wants } = this.#options;
-    if (!slots.has(slot) || wants?.(database, keyBytes.subarray(keyStart, keyEnd)) === false)
-      return;
+    const { slots, skip, wants } = this.#options;
+    if (!slots.has(slot)) return;
+    const finalName = this.#copies.of(keyBytes, keyStart, keyEnd);
+    if (wants?.(database, finalName) === false) return;
     if (this.#keysDone < skip) {
       this.#keysDone++;
       return;
     }
-    const finalName = copy(keyBytes, keyStart, keyEnd);
     this.#pieces = 0;
-    this.#key = {
-      slot,
-      database,
-      name: this.#options.stagingKeyOf?.(slot) ?? (online ? stagingKeyOf(slot) : finalName),
-      finalName,
-      expireAtMs,
-    };
+    this.#key = { slot, database, name: null, finalName, expireAtMs };
   }
 
-  /** A string, or the value of a module. */
-  #single(entry: RdbEntry): void {
-    this.key(entry);
+  string(head: RdbEntryHead, bytes: Uint8Array, start: number, end: number): void {
+    this.key(head);
     const key = this.#key;
     if (key === null) return;
-    const { value } = entry;
-    if (value.type === 'string' && value.end - value.start > COMMAND_BYTES_MAX) {
-      this.#longString(key.name, copyOf(value));
-      this.end();
-    } else if (value.type === 'string') {
-      const expiry = key.expireAtMs === NO_EXPIRY ? [] : ['PXAT', timeText(key.expireAtMs)];
-      if (this.#options.online === 'missing') expiry.push('NX');
-      this.#emit('SET', key.finalName, copy(value.bytes, value.start, value.end), ...expiry);
-      this.#keysDone++;
-    } else {
-      this.#emit('RESTORE', key.name, '0', dumpPayload(value, this.#options), 'REPLACE');
-      this.end();
+    const value = this.#copies.of(bytes, start, end);
+    if (value.length > COMMAND_BYTES_MAX) {
+      this.#longString(value);
+      return;
     }
+    const { online, joinsStrings } = this.#options;
+    const isLasting = key.expireAtMs === NO_EXPIRY;
+    if (isLasting && joinsStrings && online !== 'missing') this.#join(key, value);
+    else {
+      const command = ['SET', key.finalName, value];
+      if (!isLasting) command.push('PXAT', timeText(key.expireAtMs));
+      if (online === 'missing') command.push('NX');
+      this.#emit(command);
+    }
+    this.#keysDone++;
+  }
+
+  /** A batch is acknowledged as a whole, so the order of its keys does not matter. */
+  #join({ database, slot, finalName }: Key, value: Uint8Array): void {
+    if (this.#batchBytes >= BATCH_BYTES) this.#endBatch();
+    const place = database * SLOT_COUNT + slot;
+    const joined = this.#joined.get(place);
+    const bytes = finalName.length + value.length;
+    if (joined === undefined || joined.bytes + bytes > JOINED_BYTES) {
+      const command = ['SET', finalName, value];
+      this.#emit(command);
+      this.#joined.set(place, { command, bytes });
+      return;
+    }
+    joined.command[0] = 'MSET';
+    joined.command.push(finalName, value);
+    joined.bytes += bytes;
+    this.#batchBytes += bytes + 2 * ARGUMENT_BYTES;
   }
 
   /** The last piece is first, so that the target allocates the string once. */
-  #longString(name: Uint8Array, bytes: Uint8Array): void {
-    this.#clear();
+  #longString(bytes: Uint8Array): void {
+    const name = this.#open(false);
     for (let end = bytes.length; end > 0; end -= COMMAND_BYTES_MAX) {
       const start = Math.max(0, end - COMMAND_BYTES_MAX);
-      this.#emit('SETRANGE', name, String(start), bytes.subarray(start, end));
+      this.#emitPiece(['SETRANGE', name, String(start), bytes.subarray(start, end)]);
     }
+    this.end();
+  }
+
+  #module(entry: RdbEntry): void {
+    this.key(entry);
+    if (this.#key === null) return;
+    const payload = dumpPayload(entry.value, this.#options);
+    this.#emitPiece(['RESTORE', this.#place(true), '0', payload, 'REPLACE']);
+    this.end();
   }
 
   begin(type: RdbCollectionType): void {
     if (this.#key === null) return;
-    this.#add = ADD[type];
-    if (type === 'stream') {
-      this.#stream = new RestoredStream(this.#key.name, (command) => this.#emitAll(command));
-    }
-    this.#clear();
+    this.#elements = [ADD[type], NO_NAME];
+    if (type !== 'stream') return;
+    this.#stream = new RestoredStream(this.#open(false), (command) => this.#emitPiece(command));
   }
 
-  /** Without clients, the former value goes first, so that no room is needed for both. */
-  #clear(): void {
-    const { name, finalName } = this.#key as Key;
-    this.#emit('UNLINK', name, ...(this.#options.online || name === finalName ? [] : [finalName]));
+  /** Decides where the value is built. `isRepeatable`: it is one command, and that may run twice. */
+  #place(isRepeatable: boolean): Uint8Array {
+    const key = this.#key as Key;
+    const { online, stagingKeyOf: own } = this.#options;
+    const isInPlace = !online && (isRepeatable || own === undefined);
+    key.name = isInPlace ? key.finalName : (own ?? stagingKeyOf)(key.slot);
+    return key.name;
+  }
+
+  /** Like `#place`, and deletes what is there. Without clients, the former value goes too, so that no room is needed for both. */
+  #open(isRepeatable: boolean): Uint8Array {
+    const name = this.#place(isRepeatable);
+    const { finalName } = this.#key as Key;
+    const isAlone = this.#options.online || name === finalName;
+    this.#emit(isAlone ? ['UNLINK', name] : ['UNLINK', name, finalName]);
+    return name;
   }
 
   element(element: RdbRange): boolean {
-    if (this.#key !== null) this.#append(copyOf(element));
+    if (this.#key === null) return true;
+    this.#append(element);
+    this.#flushIfFull();
     return true;
   }
 
   member(member: RdbRange, score: number): boolean {
-    if (this.#key !== null) this.#append(formatDouble(score), copyOf(member));
-    return true;
+    if (this.#key === null) return true;
+    this.#elements.push(formatDouble(score));
+    return this.element(member);
   }
 
   field(field: RdbRange, value: RdbRange, expireAtMs: number): boolean {
     if (this.#key === null) return true;
-    const name = copyOf(field);
-    if (expireAtMs !== NO_EXPIRY) {
-      this.#expiries.push([
-        'HPEXPIREAT',
-        this.#key.name,
-        timeText(expireAtMs),
-        'FIELDS',
-        '1',
-        name,
-      ]);
-    }
-    this.#append(name, copyOf(value));
-    return true;
+    const name = this.#append(field);
+    if (expireAtMs !== NO_EXPIRY) this.#expiries.push([name, expireAtMs]);
+    return this.element(value);
   }
 
   streamEntry(id: RdbStreamId, fields: readonly Uint8Array[]): void {
@@ -236,18 +280,20 @@ export class KeyCommands implements RdbEntryVisitor {
   end(): boolean {
     const key = this.#key;
     if (key === null) return true;
-    this.#flush();
+    this.#flush(true);
     this.#stream?.end(this.#options.version);
     this.#stream = null;
-    if (key.expireAtMs !== NO_EXPIRY) this.#emit('PEXPIREAT', key.name, timeText(key.expireAtMs));
+    // Old servers have written collections without elements by mistake. Such a key is only deleted.
+    const name = key.name ?? this.#open(true);
+    if (key.expireAtMs !== NO_EXPIRY) this.#emit(['PEXPIREAT', name, timeText(key.expireAtMs)]);
     const { online } = this.#options;
-    if (key.name !== key.finalName) {
+    if (name !== key.finalName) {
       // A node may refuse one piece, and would still rename the rest.
       if (this.#pieces > 1) this.#endBatch();
       this.#publishes ||= this.#pieces > 1;
-      this.#emit(online === 'missing' ? 'RENAMENX' : 'RENAME', key.name, key.finalName);
+      this.#emit([online === 'missing' ? 'RENAMENX' : 'RENAME', name, key.finalName]);
     }
-    if (online === 'missing') this.#emit('UNLINK', key.name);
+    if (online === 'missing') this.#emit(['UNLINK', name]);
     this.#keysDone++;
     return true;
   }
@@ -257,42 +303,44 @@ export class KeyCommands implements RdbEntryVisitor {
   intset(): void {}
   streamNode(): void {}
 
-  #append(...words: CommandArgument[]): void {
-    this.#elements.push(...words);
-    for (const word of words) this.#bytes += word instanceof Uint8Array ? word.length : 0;
-    if (this.#elements.length >= ARGUMENTS_MAX || this.#bytes >= COMMAND_BYTES_MAX) this.#flush();
+  #append({ bytes, start, end }: RdbRange): Uint8Array {
+    const word = this.#copies.of(bytes, start, end);
+    this.#elements.push(word);
+    this.#bytes += word.length;
+    return word;
   }
 
-  #flush(): void {
-    if (this.#elements.length > 0) this.#emit(this.#add, this.#key!.name, ...this.#elements);
-    for (const command of this.#expiries) this.#emitAll(command);
-    this.#elements = [];
-    this.#expiries = [];
+  #flushIfFull(): void {
+    if (this.#elements.length - 2 >= ARGUMENTS_MAX || this.#bytes >= COMMAND_BYTES_MAX)
+      this.#flush(false);
+  }
+
+  #flush(isLast: boolean): void {
+    const command = this.#elements;
+    if (command.length <= 2) return;
+    const name = (this.#key as Key).name ?? this.#open(isLast && command[0] !== ADD.list);
+    command[1] = name;
+    this.#emitPiece(command);
+    for (const [field, atMs] of this.#expiries)
+      this.#emit(['HPEXPIREAT', name, timeText(atMs), 'FIELDS', '1', field]);
+    this.#elements = [command[0], NO_NAME];
+    this.#expiries.length = 0;
     this.#bytes = 0;
   }
 
-  #emit(...command: CommandArgument[]): void {
-    this.#emitAll(command);
+  #emitPiece(command: Command): void {
+    this.#pieces++;
+    this.#emit(command);
   }
 
-  #emitAll(command: Command): void {
+  #emit(command: Command): void {
     const { slot, database } = this.#key as Key;
     if (this.#batchBytes >= BATCH_BYTES) this.#endBatch();
-    if (command[0] !== 'UNLINK' && !String(command[0]).endsWith('EXPIREAT')) this.#pieces++;
     this.#commands.push({ slot, database, command });
     for (const { length } of command as readonly { length: number }[]) {
       this.#batchBytes += length + ARGUMENT_BYTES;
     }
   }
-}
-
-/** `slice` of a Node.js Buffer would not copy. */
-function copy(bytes: Uint8Array, start: number, end: number): Uint8Array {
-  return new Uint8Array(bytes.subarray(start, end));
-}
-
-function copyOf({ bytes, start, end }: RdbRange): Uint8Array {
-  return copy(bytes, start, end);
 }
 
 /** Commands refuse a time before 1970. */

@@ -8,8 +8,11 @@ import { type LiveNode, ownersOf } from '../admin/survey.ts';
 import { type KeyCommandOptions, KeyCommands } from './key-commands.ts';
 import { writerOf } from './slot-writer.ts';
 
+/** A report may cost a round trip. An interruption costs at most the keys of this time. */
+const REPORT_EVERY_MS = 200;
+
 /** One pass over one file. */
-export interface KeyTransfer extends Omit<KeyCommandOptions, 'version'> {
+export interface KeyTransfer extends Omit<KeyCommandOptions, 'version' | 'joinsStrings'> {
   /** The RDB file. Each chunk is valid until the next one. */
   readonly chunks: Iterable<Uint8Array>;
   isStopped(): boolean;
@@ -28,18 +31,31 @@ export function* sendKeys(
   const write = writerOf(cluster, ownersOf(nodes));
   // Version 11 adds when a consumer of a stream was last active.
   const isOld = (node: LiveNode) => kindOf(node).product === 'Redis' && formatOf(kindOf(node)) < 11;
-  const source = new KeyCommands({ ...transfer, version: nodes.some(isOld) ? 10 : 11 });
-  let keysReported = transfer.skip;
+  const version = nodes.some(isOld) ? 10 : 11;
+  const source = new KeyCommands({ ...transfer, version, joinsStrings: true });
+  let keysSent = transfer.skip;
+  let keysReported = keysSent;
+  // The first batch is reported at once, so that even a short attempt makes progress.
+  let reportAtMs = Number.NEGATIVE_INFINITY;
+  function* report(): ClusterTask<void> {
+    // A large key takes many batches.
+    if (keysSent === keysReported) return;
+    keysReported = keysSent;
+    yield* transfer.acknowledged(keysSent);
+    reportAtMs = cluster.nowMs + REPORT_EVERY_MS;
+  }
   for (const chunk of transfer.chunks) {
     for (const { commands, keysDone, publishes } of source.batches(chunk)) {
-      if (transfer.isStopped()) return false;
+      if (transfer.isStopped()) {
+        yield* report();
+        return false;
+      }
       if (publishes && transfer.beforePublish) yield* transfer.beforePublish();
       yield* write(commands);
-      // A large key takes many batches.
-      if (keysDone === keysReported) continue;
-      keysReported = keysDone;
-      yield* transfer.acknowledged(keysDone);
+      keysSent = keysDone;
+      if (cluster.nowMs >= reportAtMs) yield* report();
     }
   }
+  yield* report();
   return true;
 }

@@ -4,7 +4,7 @@ import { textOf } from '@slotmesh/resp/internal';
 import { type ClusterReply, type ClusterTask, keyCountOf } from '@slotmesh/slot-migration';
 import { type ClusterAccess, isFailure } from '@slotmesh/slot-migration/internal';
 import { type LiveNode, ownersOf, type SurveyedNode } from '../admin/survey.ts';
-import { expectedKeys } from './expected-keys.ts';
+import { absentKeys, expectedKeys } from './expected-keys.ts';
 import type { KeyCommand } from './key-commands.ts';
 import type { BackupFolder, ShardBackup } from './manifest.ts';
 
@@ -52,8 +52,8 @@ export function* lostShards(
       const nowMs = Number(owners[0].report.info.get('server_time_usec')) / 1000;
       let lead = 0;
       for (const batch of expectedKeys(folder.read(shard.file), shard.slots)) {
-        const replies = yield* send(batch.filter(({ goneAtMs }) => goneAtMs > nowMs));
-        for (const reply of replies) lead += reply === 0 ? 1 : -1;
+        const lasting = batch.filter(({ goneAtMs }) => goneAtMs > nowMs);
+        lead += 2 * (yield* absentKeys(send, lasting)).length - lasting.length;
       }
       if (lead > 0) lost.push(shard);
     }

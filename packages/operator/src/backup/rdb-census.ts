@@ -30,6 +30,7 @@ export class RdbCensus {
     const collections: RdbEntryVisitor = {
       ...SKIP_COLLECTIONS,
       key: (head) => this.#count(head),
+      string: (head) => this.#count(head),
       field: (_field, _value, expireAtMs) => {
         this.hasExpiringFields ||= expireAtMs !== NO_EXPIRY;
         return true;

@@ -24,7 +24,7 @@ import { surveyLoaded } from '../admin/loads.ts';
 import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import { definitionSteps, type WantedDefinitions } from './definitions.ts';
-import { expectedKeys } from './expected-keys.ts';
+import { absentKeys, expectedKeys } from './expected-keys.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
 import type { KeyCommand } from './key-commands.ts';
 import { sendKeys } from './key-sender.ts';
@@ -334,10 +334,10 @@ function* countMissing(
   for (const { file, slots } of shards) {
     for (const keys of expectedKeys(folder.read(file), slots)) {
       if (isStopped()) return null;
-      const replies = yield* send(keys);
+      const absent = yield* absentKeys(send, keys);
       // Each owner's clock is read after the lookup, so a key that has expired meanwhile is not missed.
       const clocks = new Map<string, number>();
-      for (const { slot, goneAtMs } of keys.filter((_, i) => replies[i] === 0)) {
+      for (const { slot, goneAtMs } of absent) {
         const owner = owners[slot];
         const nowMs = clocks.get(owner) ?? (yield* timeMsOf(cluster, owner));
         clocks.set(owner, nowMs);

@@ -1,6 +1,7 @@
 // Sends commands on keys to the owners of their slots, in any database.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { ReplyError } from '@slotmesh/resp';
 import { type ClusterReply, type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
 import {
   briefly,
@@ -29,34 +30,66 @@ export function ownerTable(primaries: readonly LiveNode[]): string[] {
   throw new MigrationError('NODE_UNREACHABLE', message);
 }
 
+/** What one node gets of a batch. */
+interface Order {
+  readonly node: string;
+  readonly commands: Command[];
+  /** For each command, its place in the batch. -1 for a SELECT. */
+  readonly places: number[];
+  database: number;
+}
+
 /** Returns a function that sends each command to the owner of its slot, and returns their replies. A redirection is an error that passes. */
 export function writerOf(cluster: ClusterAccess, primaries: readonly LiveNode[]) {
   const owners = ownerTable(primaries);
   return function* write(batch: readonly KeyCommand[]): ClusterTask<ClusterReply[]> {
-    const orders = new Map<string, { node: string; commands: Command[]; database: number }>();
-    const select = (order: { commands: Command[]; database: number }, database: number): void => {
-      if (order.database !== database) order.commands.push(['SELECT', String(database)]);
-      order.database = database;
-    };
-    for (const { slot, database, command } of batch) {
-      const node = owners[slot];
-      const order = orders.get(node) ?? { node, commands: [], database: 0 };
-      orders.set(node, order);
-      select(order, database);
-      order.commands.push(command);
-    }
-    for (const order of orders.values()) select(order, 0);
-    const replies = yield* cluster.exchange([...orders.values()], BATCH_MS_MAX);
-    const byCommand = new Map<Command, ClusterReply>();
+    const orders = ordersOf(batch, owners);
+    const replies = yield* cluster.exchange(orders, BATCH_MS_MAX);
+    const results = new Array<ClusterReply>(batch.length).fill(null);
+    const singles: KeyCommand[] = [];
     let i = 0;
-    for (const { node, commands } of orders.values()) {
-      for (const command of commands) {
+    for (const { node, commands, places } of orders) {
+      for (const [k, command] of commands.entries()) {
         const reply = replies[i++];
-        if (isFailure(reply) && !isHarmless(command, reply))
+        if (places[k] >= 0) results[places[k]] = reply;
+        if (!isFailure(reply) || isHarmless(command, reply)) continue;
+        if (!lacksMset(command, reply))
           throw errorOf(reply, cluster.nameOf(node), command.slice(0, 1));
-        byCommand.set(command, reply);
+        for (let at = 1; at < command.length; at += 2)
+          singles.push({ ...batch[places[k]], command: ['SET', command[at], command[at + 1]] });
       }
     }
-    return batch.map(({ command }) => byCommand.get(command) ?? null);
+    if (singles.length > 0) yield* write(singles);
+    return results;
   };
+}
+
+/** A user who may run SET, or a server that has renamed MSET, still gets its keys. */
+function lacksMset([name]: Command, reply: ClusterReply): boolean {
+  const isRefusal = name === 'MSET' && reply instanceof ReplyError;
+  return isRefusal && /^(NOPERM|ERR unknown command)/.test(reply.message);
+}
+
+/** Each order leaves its connection in database 0. */
+function ordersOf(batch: readonly KeyCommand[], owners: readonly string[]): Order[] {
+  const orders = new Map<string, Order>();
+  const select = (order: Order, database: number): void => {
+    if (order.database === database) return;
+    order.commands.push(['SELECT', String(database)]);
+    order.places.push(-1);
+    order.database = database;
+  };
+  for (const [place, { slot, database, command }] of batch.entries()) {
+    const node = owners[slot];
+    let order = orders.get(node);
+    if (order === undefined) {
+      order = { node, commands: [], places: [], database: 0 };
+      orders.set(node, order);
+    }
+    select(order, database);
+    order.commands.push(command);
+    order.places.push(place);
+  }
+  for (const order of orders.values()) select(order, 0);
+  return [...orders.values()];
 }

@@ -102,7 +102,7 @@ it('restores every type into another shape, wherever backup and restore are kill
 
 it('sends large keys in parts, and repeats one that was cut off', () => {
   const source = Site.formed(1);
-  const numbers = Array.from({ length: 2500 }, (_, i) => `element ${i}`);
+  const numbers = Array.from({ length: 20_000 }, (_, i) => `element ${i}`);
   source.ask('RPUSH', 'list', ...numbers);
   for (let i = 1; i <= 10; i++) source.ask('XADD', 'stream', `${i}-0`, 'a', `${i}`.repeat(1e6));
   source.ask('XGROUP', 'CREATE', 'stream', 'group', '0');
@@ -112,7 +112,7 @@ it('sends large keys in parts, and repeats one that was cut off', () => {
   const target = Site.formed(1);
   const changes: string[] = [];
   target.onChange = (change) => {
-    if (changes.push(change.split(' ')[1]) > 0 && change.includes('list element 1000')) {
+    if (changes.push(change.split(' ')[1]) > 0 && change.includes('list element 8000')) {
       target.onChange = (later) => changes.push(later.split(' ')[1]);
       throw new Killed();
     }
