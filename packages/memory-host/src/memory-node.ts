@@ -79,6 +79,11 @@ export class MemoryNode {
     Object.assign(this.#edited, directives);
   }
 
+  /** Takes back what {@link configure} has given a directive. @internal */
+  unconfigure(name: string): void {
+    delete this.#edited[name];
+  }
+
   /** Starts a server with what is on the machine's disk. */
   start(done: (error: StartError | null) => void = () => undefined): void {
     if (this.isRunning) throw new Error(`a server runs on ${this.address} already`);

@@ -289,8 +289,8 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     edits: [
       {
         file: 'server/src/features/definitions/entries.ts',
-        find: '(old?.bornMs ?? ADOPTED) + 1), 0);',
-        replace: '(old?.bornMs ?? ADOPTED) + 1), old ? 1 : 0);',
+        find: '(old?.bornMs ?? ADOPTED) + 1), 0, past);',
+        replace: '(old?.bornMs ?? ADOPTED) + 1), old ? 1 : 0, past);',
       },
       {
         file: 'server/src/features/definitions/definition-sync.ts',

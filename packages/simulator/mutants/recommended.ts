@@ -104,8 +104,9 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     edits: [
       {
         file: 'server/src/features/definitions/saved-flags.ts',
-        find: 'before.includes(value) ?',
-        replace: "before.includes(value) && (kind === 'users' || value === null) ?",
+        find: 'return { kind, name, flag, saved, seen:',
+        replace:
+          "if (kind === 'settings' && flag !== null) return { kind, name, flag, saved: [null], seen: { bornMs: Infinity } }; return { kind, name, flag, saved, seen:",
       },
     ],
     options: { incidents: ['settings'] },

@@ -59,6 +59,8 @@ export const ADVICE = {
   flagIgnored: 'Flags only set the first shape. Run that command, or change the flag.',
   settingsDiffer:
     "'config ADDRESS' shows the values. Choose one with 'config ADDRESS set NAME VALUE'.",
+  flagOutdated:
+    "Give the flag or the file the cluster's value before the next restart. To get the flag's value, use 'config ADDRESS set' or ACL SETUSER.",
   passwordMissing:
     "Anyone can log in. ACL LIST shows the user; 'config ADDRESS only-password FILE' protects default.",
   settingsNotStored: "Run 'config ADDRESS store'.",

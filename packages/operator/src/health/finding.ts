@@ -49,6 +49,8 @@ export type FindingCode =
   | 'LOST_WRITES'
   /** A flag of `--join` differs from what the cluster has stored. Only in the notes of `slotmesh check`. */
   | 'FLAG_IGNORED'
+  /** A node has started with a password, a user or a setting that the cluster has replaced. Only in the notes of `slotmesh check`. */
+  | 'FLAG_OUTDATED'
   /** The wall clocks of two nodes differ. Only in the notes of `slotmesh check`. */
   | 'CLOCKS_DIFFER'
   /** A node has another value of a shared directive than the cluster stores. Only in the notes of `slotmesh check`. */

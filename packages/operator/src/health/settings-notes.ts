@@ -37,6 +37,8 @@ export function settingsNotes(live: readonly LiveNode[]): Finding[] {
     ({ report }) => report.info.get('cluster_settings_differing') ?? '',
   );
   differing.delete('');
+  const outdated = groupBy(live, ({ report }) => report.info.get('cluster_flags_outdated') ?? '');
+  outdated.delete('');
   const couldStore = !isStored && live.every((node) => presetOf(node) !== null && canStore(node));
   const forgetful = live.filter(
     (node) =>
@@ -53,6 +55,10 @@ export function settingsNotes(live: readonly LiveNode[]): Finding[] {
     ...[...differing].flatMap(([names, nodes]) => {
       const message = `${listOf(nodes)} ${nodes.length > 1 ? 'have' : 'has'} another ${names.replaceAll(',', ', ')} than the cluster stores.`;
       return finding('SETTINGS_DIFFER', nodes, message, ADVICE.settingsDiffer);
+    }),
+    ...[...outdated].flatMap(([names, nodes]) => {
+      const message = `Outdated in the flags or files of ${listOf(nodes)}: ${names}. The cluster keeps what it has stored.`;
+      return finding('FLAG_OUTDATED', nodes, message, ADVICE.flagOutdated);
     }),
     ...finding(
       'SETTINGS_NOT_STORED',

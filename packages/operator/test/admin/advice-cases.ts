@@ -20,6 +20,7 @@ export interface Case {
 export const NOTES: readonly FindingCode[] = [
   'LOST_WRITES',
   'FLAG_IGNORED',
+  'FLAG_OUTDATED',
   'CLOCKS_DIFFER',
   'SETTINGS_DIFFER',
   'PASSWORD_MISSING',
@@ -40,6 +41,17 @@ export const STORED_STATE_CASES = {
       site.call(1, 'CONFIG', 'SET', 'timeout', '900');
       yield site;
       site.operate({ name: 'config', action: 'set', pairs: [['timeout', '600']] });
+      expect(notesOf(site)).toEqual([]);
+    },
+  },
+  flagOutdated: {
+    code: 'FLAG_OUTDATED',
+    *scene() {
+      const site = protectedStore(1, { timeout: '900' });
+      site.operate({ name: 'config', action: 'set', pairs: [['timeout', '600']] });
+      restart(site, 1);
+      yield site;
+      restart(site, 1, { timeout: '600' });
       expect(notesOf(site)).toEqual([]);
     },
   },

@@ -3,15 +3,15 @@
 import type { ConfigSetOutcome } from '@slotmesh/commands';
 import type { ClusterSettingsPort, SettingRow } from '@slotmesh/commands/internal';
 import type { Config } from '../../config/config.ts';
+import { foundingDefaultOf } from '../../config/presets.ts';
 import type { Directive } from '../../config/table/directive.ts';
 import { DIRECTIVES, findDirective } from '../../config/table/index.ts';
+import type { DirectiveName } from '../../config/table/names.ts';
 import { isShared } from '../../config/table/shared.ts';
-import {
-  formatSetting,
-  parseSetting,
-  type SettingStore,
-  type StoredSetting,
-} from './setting-store.ts';
+import type { ResolvedSetting } from './setting-flags.ts';
+import { namedParts, type Parts, partsOf, textOfParts } from './setting-parts.ts';
+import type { SettingStore } from './setting-store.ts';
+import { type Chosen, changedSetting, formatSetting, parseSetting } from './stored-setting.ts';
 import type { SyncedDefinitions } from './synced-definitions.ts';
 
 const NOT_STORED = "This cluster does not store its settings: run 'slotmesh config ADDRESS store'";
@@ -56,12 +56,20 @@ export class ClusterSettings implements ClusterSettingsPort {
     const refusal = problemOf(names) ?? (this.isStored ? null : this.#parts.begin());
     if (refusal !== null) return refusal;
     for (const directive of sharedAmong(names)) {
-      if (this.#storedOf(directive.name) !== null) continue;
-      const value = config.textOf(directive);
-      const origin = value === this.#atStart.get(directive.name) ? 'flag' : 'command';
-      this.record(directive.name, value, origin);
+      if (this.#isStoredHere(directive)) continue;
+      const isOfFlag = config.textOf(directive) === this.#atStart.get(directive.name);
+      const chosen = this.#setParts(directive);
+      this.#record(new Map([this.#changed(directive, chosen, isOfFlag ? 'flag' : 'command')]));
     }
     return null;
+  }
+
+  /** Stores what a founding gives the nodes that have no flag for it. This node has applied that already. */
+  storePreset(pairs: readonly (readonly [name: string, value: string])[]): void {
+    const atMs = Math.floor(this.#parts.wallMs());
+    for (const [name, value] of pairs) {
+      this.#record(new Map([[name, formatSetting({ value, origin: 'preset', atMs })]]));
+    }
   }
 
   /** An entry without a text says that each node keeps its own flag. Every release skips such an entry. */
@@ -72,17 +80,28 @@ export class ClusterSettings implements ClusterSettingsPort {
     }
     const synced = this.#parts.synced();
     if (synced === null) return NOT_STORED;
-    const unknown = sharedAmong(names).filter(({ name }) => !synced.knows(name));
-    return problemOf(names) ?? synced.record(new Map(unknown.map(({ name }) => [name, null])));
+    const changes = new Map<string, string | null>();
+    for (const { name } of sharedAmong(names)) {
+      const setting = parseSetting(this.#textOf(name));
+      if (!synced.knows(name)) changes.set(name, null);
+      else if (setting?.origin === 'preset')
+        changes.set(name, formatSetting({ ...setting, isApart: true }));
+    }
+    return problemOf(names) ?? synced.record(changes);
   }
 
   set(pairs: readonly (readonly [string, string])[], isLocal: boolean): ConfigSetOutcome {
     const { config } = this.#parts;
     const outcome = config.set(pairs, isLocal);
     if (outcome.kind !== 'ok') return outcome;
-    for (const directive of sharedAmong(pairs.map(([name]) => name))) {
-      this.record(directive.name, config.textOf(directive), 'command');
+    const changes = new Map<string, string>();
+    for (const [name, given] of pairs) {
+      for (const directive of sharedAmong([name])) {
+        const chosen = namedParts(directive.name, config.textOf(directive), given.split(' '));
+        changes.set(...this.#changed(directive, chosen, 'command'));
+      }
     }
+    if (changes.size > 0) this.#record(changes);
     return outcome;
   }
 
@@ -95,17 +114,36 @@ export class ClusterSettings implements ClusterSettingsPort {
     const refusal = this.refusal ?? problemOf(names);
     if (refusal !== null) return refusal;
     const directives = sharedAmong(names);
-    const outcome = config.set(directives.map((one) => [one.name, config.defaultOf(one)]));
+    const outcome = config.set(directives.map((one) => [one.name, foundingDefaultOf(config, one)]));
     if (outcome.kind === 'failed') return `${outcome.name}: ${outcome.reason}`;
-    for (const { name } of directives) this.record(name, null, 'command');
+    const changes = directives.map((directive) => {
+      const parts = [...partsOf(directive.name, directive.standard).keys()];
+      return this.#changed(directive, new Map(parts.map((part) => [part, null])), 'command');
+    });
+    this.#record(new Map(changes));
     return null;
   }
 
-  /** Stores a value that this node has already. */
-  record(name: string, value: string | null, origin: StoredSetting['origin']): void {
-    const { store, synced, wallMs } = this.#parts;
-    const text = formatSetting({ value, origin, atMs: Math.floor(wallMs()) });
-    if (synced()?.record(new Map([[name, text]])) === null) store.applied.set(name, text);
+  #changed(
+    directive: Directive,
+    chosen: Chosen,
+    origin: 'command' | 'flag',
+  ): [name: string, text: string] {
+    const { config, wallMs } = this.#parts;
+    const change = {
+      text: this.#textOf(directive.name),
+      chosen,
+      origin,
+      atMs: Math.floor(wallMs()),
+    };
+    return [directive.name, changedSetting(config, directive, change)];
+  }
+
+  /** Stores the entries of values that this node has already. */
+  #record(changes: ReadonlyMap<string, string>): void {
+    const { store, synced } = this.#parts;
+    if (synced()?.record(changes) !== null) return;
+    for (const [name, text] of changes) store.applied.set(name, text);
   }
 
   list(): SettingRow[] {
@@ -115,8 +153,9 @@ export class ClusterSettings implements ClusterSettingsPort {
       const origin = this.#originOf(directive);
       // The stored user `default` decides, whatever this directive says.
       if (origin === null || (name === PASSWORD && this.isStored)) return [];
-      const value = SECRET.test(name) ? '(hidden)' : config.text(name);
-      const atMs = origin.startsWith('cluster') ? (this.#storedOf(name)?.atMs ?? 0) : 0;
+      const shown = textOfParts(this.#setParts(directive)) || config.text(name);
+      const value = SECRET.test(name) ? '(hidden)' : shown;
+      const atMs = origin.startsWith('cluster') ? (parseSetting(this.#textOf(name))?.atMs ?? 0) : 0;
       return [{ name, value, origin, atMs, isShared: isShared(directive) }];
     });
   }
@@ -126,9 +165,11 @@ export class ClusterSettings implements ClusterSettingsPort {
     const { config } = this.#parts;
     const value = config.textOf(directive);
     if (value !== this.#afterRestart(directive)) return 'command';
-    const stored = this.#storedOf(directive.name);
-    if (stored !== null && stored.value !== null) return `cluster-${stored.origin}`;
-    if (value !== config.defaultOf(directive)) return 'flag';
+    const stored = parseSetting(this.#textOf(directive.name));
+    const hasChoice = this.#resolve(directive).chosenParts.length > 0;
+    if (this.#isStoredHere(directive) && hasChoice) return `cluster-${stored?.origin}`;
+    const isDefault = value === config.defaultOf(directive) || (stored !== null && !hasChoice);
+    if (!isDefault) return 'flag';
     return value === directive.standard ? null : 'preset';
   }
 
@@ -157,16 +198,34 @@ export class ClusterSettings implements ClusterSettingsPort {
   }
 
   #afterRestart(directive: Directive): string | undefined {
-    const stored = this.#storedOf(directive.name);
-    if (stored === null) return this.#atStart.get(directive.name);
-    return stored.value ?? this.#parts.config.defaultOf(directive);
+    const hasEntry = parseSetting(this.#textOf(directive.name)) !== null;
+    return hasEntry ? this.#resolve(directive).value : this.#atStart.get(directive.name);
   }
 
-  #storedOf(name: string): StoredSetting | null {
-    const { synced, store } = this.#parts;
-    const text = synced()?.table.get(name)?.text;
-    const setting = typeof text === 'string' ? parseSetting(text) : null;
-    return store.yieldsToFlag(name, setting) ? null : setting;
+  /** The parts of the present value that a command or a flag has set. */
+  #setParts(directive: Directive): Parts {
+    const { name } = directive;
+    const { value, chosenParts } = this.#resolve(directive);
+    const resolved = partsOf(name, value);
+    const present = [...partsOf(name, this.#parts.config.textOf(directive))];
+    return new Map(
+      present.filter(([part, text]) => chosenParts.includes(part) || text !== resolved.get(part)),
+    );
+  }
+
+  /** Whether an entry decides the directive at this node. That of a preset yields to a flag. */
+  #isStoredHere({ name }: Directive): boolean {
+    const setting = parseSetting(this.#textOf(name));
+    const isGiven = this.#parts.config.isGiven(name as DirectiveName);
+    return setting !== null && !(setting.origin === 'preset' && isGiven);
+  }
+
+  #resolve(directive: Directive): ResolvedSetting {
+    return this.#parts.store.resolve(directive, this.#textOf(directive.name));
+  }
+
+  #textOf(name: string): string | null | undefined {
+    return this.#parts.synced()?.table.get(name)?.text;
   }
 }
 

@@ -24,12 +24,18 @@ import { StartError } from '../../runtime/start-error.ts';
 import type { LinkSecurity } from '../../security/link-security.ts';
 import { ClusterSettings } from './cluster-settings.ts';
 import { DEFINITION_BYTES_MAX, type Entry, SYNCED_BYTES_MAX } from './entries.ts';
-import type { Edits } from './flag-edits.ts';
 import { decodeMessage, encodeMessage, formatFile, parseFile } from './formats.ts';
+import { settingPastOf } from './setting-flags.ts';
 import { SettingStore } from './setting-store.ts';
 import { SYNC_DIRECTIVES } from './settings.ts';
 import { StoredState } from './stored-state.ts';
-import { type Membership, SyncedDefinitions, type SyncedKind } from './synced-definitions.ts';
+import {
+  type Edits,
+  type Membership,
+  SyncedDefinitions,
+  type SyncedKind,
+} from './synced-definitions.ts';
+import { userPastOf } from './user-flags.ts';
 import { UserStore } from './user-store.ts';
 
 const MESSAGE_TYPES: Readonly<Record<SyncedKind, number>> = {
@@ -37,6 +43,7 @@ const MESSAGE_TYPES: Readonly<Record<SyncedKind, number>> = {
   functions: 1,
   settings: 10,
 };
+const PAST_OF = { users: userPastOf, functions: undefined, settings: settingPastOf };
 const DEFINITION_KINDS = Object.keys(MESSAGE_TYPES) as readonly SyncedKind[];
 
 /** A node that reaches no majority serves with the definitions that it has after this time, so that an operator can log in. */
@@ -83,9 +90,13 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     this.#config = config;
     this.#tablePath = server.path('cluster-config-file');
     const users = new UserStore(config.users, () => this.shared('users'));
-    const settings = new SettingStore(config, () => server.processor.readSettings());
+    this.#stored = new StoredState({
+      ...{ host, log, config, users, path: `${this.#tablePath}.flags` },
+      synced: (kind) => this.shared(kind),
+    });
+    const flags = this.#stored.declared.settings;
+    const settings = new SettingStore(config, flags, () => server.processor.readSettings());
     this.#stores = { users, functions: server.processor.libraryStore(), settings };
-    this.#stored = new StoredState({ host, log, config, users, path: `${this.#tablePath}.flags` });
     this.settings = new ClusterSettings({
       ...{ config, store: settings, wallMs: () => host.time.wallMs() },
       synced: () => this.shared('settings'),
@@ -103,7 +114,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     stored.open();
     if (stored.keepsHistoryAlone) this.#keepHistory();
     for (const kind of DEFINITION_KINDS) {
-      const edits = kind === 'functions' ? undefined : stored.edits[kind];
+      const edits = kind === 'functions' ? undefined : stored.editsOf(kind);
       if (this.#isOn(kind)) this.#turnOn(kind, this.#read(kind), edits);
       else if (this.#isInUse(kind)) {
         const cause = kind === 'settings' ? 'No settings are stored' : `cluster-sync-${kind} is no`;
@@ -165,6 +176,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
       // A write would move the offset by which such a primary compares itself with its replicas.
       mayApply: () => kind !== 'functions' || (!this.isComparing && !cluster.core.withholdsData),
       bytesMax: () => (this.#stored.isOn ? DEFINITION_BYTES_MAX : SYNCED_BYTES_MAX),
+      pastOf: PAST_OF[kind],
       membership: this,
       send: (member, message) =>
         server.security.isBusProtected &&
@@ -199,7 +211,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     if (preset !== 'store') return;
     if (!this.#stored.isOn) this.#stored.setMark('history');
     this.#keepHistory();
-    for (const [name, value] of STORE_HISTORY) this.settings.record(name, value, 'preset');
+    this.settings.storePreset(STORE_HISTORY);
   }
 
   /** A directive that keeps users or functions apart rules the storing out. */
@@ -357,15 +369,14 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
       else this.#turnOff(kind);
     }
     if (this.isComparing) this.#endComparison();
+    else this.#stored.advance();
     this.#stored.tick(!this.isComparing && [...this.#synced.values()].every((one) => one.isSaved));
   }
 
   /** A changed flag is a change of what the cluster has now, so it waits for the comparison. */
   #updateAll(): void {
-    for (const synced of this.#synced.values()) {
-      if (!this.isComparing) synced.recordEdits();
-      synced.update();
-    }
+    if (!this.isComparing) this.#stored.advance();
+    for (const synced of this.#synced.values()) synced.update();
   }
 
   #endComparison(): void {
@@ -410,8 +421,10 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
         [`cluster_${kind}_unconfirmed_nodes`, unconfirmed.join(',')],
         [`cluster_${kind}_left_out`, refusals.size],
       ];
-      if (kind === 'settings')
+      if (kind === 'settings') {
         fields.push(['cluster_settings_differing', this.settings.differing.join(',')]);
+        fields.push(['cluster_flags_outdated', this.#stored.outdated]);
+      }
       return saveError === null ? fields : [...fields, [`cluster_${kind}_save_error`, saveError]];
     });
   }

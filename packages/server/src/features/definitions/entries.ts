@@ -7,6 +7,9 @@
 //
 // Definitions that a node had before it began to compare are adopted. They lose against every command. Among themselves the first
 // adoption wins, so a node that joins does not overrule the cluster.
+//
+// A changed flag gets a version just above the one that it replaces, without a look at the clock. So it loses against every command
+// that its node had missed.
 
 export interface Entry {
   readonly name: string;
@@ -18,7 +21,19 @@ export interface Entry {
   readonly changedMs: number;
   /** A random number of {@link ID_BYTES}. It names the entry, and decides between equal times. */
   readonly id: number;
+  /** The values that it has held before: see replaced-values.ts. 0.7.0 passes this on, but makes entries without it. */
+  readonly past?: string | undefined;
 }
+
+export type Version = Pick<Entry, 'bornMs' | 'changedMs' | 'id'>;
+
+/** Gives the `past` of the entry that replaces `old`. */
+export type PastOf = (
+  name: string,
+  old: Entry | undefined,
+  text: string | null,
+  cause: 'command' | 'flag',
+) => string | undefined;
 
 /** New texts by name; null deletes. */
 export type Changes = ReadonlyMap<string, string | null>;
@@ -53,8 +68,11 @@ const ADOPTED = 0;
 /** `changedMs` on a node that is in no cluster yet. The time of the adoption is that of its joining. */
 const UNJOINED = Number.MIN_SAFE_INTEGER;
 
+/** What a changed flag adds to the id. That of a node without a majority loses against that of a node with one. */
+const FLAG_STEP = { minority: 2 ** 26, majority: 2 ** 34, random: 2 ** 24 } as const;
+
 /** Positive if `a` wins. */
-export function compareEntries(a: Entry, b: Entry): number {
+export function compareEntries(a: Version, b: Version): number {
   return a.bornMs - b.bornMs || a.changedMs - b.changedMs || a.id - b.id;
 }
 
@@ -81,6 +99,7 @@ export class EntryTable {
   readonly #entries = new Map<string, Entry>();
   readonly #newId: () => number;
   readonly #isNeverDeleted: boolean;
+  readonly #pastOf: PastOf | undefined;
   #digest = 0n;
   #bytes = 0;
   #liveCount = 0;
@@ -91,7 +110,8 @@ export class EntryTable {
   #oldestUnsorted: Entry | null = null;
 
   /** With `isNeverDeleted` each change counts as a creation, so the latest one wins. */
-  constructor(newId: () => number, isNeverDeleted = false) {
+  constructor(newId: () => number, isNeverDeleted = false, pastOf?: PastOf) {
+    this.#pastOf = pastOf;
     this.#newId = newId;
     this.#isNeverDeleted = isNeverDeleted;
   }
@@ -152,9 +172,25 @@ export class EntryTable {
     for (const [name, text] of changes) {
       const old = this.get(name);
       const isChange = text !== null && old !== undefined && old.text !== null;
+      const past = this.#pastOf?.(name, old, text, 'command');
       if (isChange && !this.#isNeverDeleted)
-        this.#create(name, text, old.bornMs, Math.max(nowMs, old.changedMs + 1));
-      else this.#create(name, text, Math.max(nowMs, (old?.bornMs ?? ADOPTED) + 1), 0);
+        this.#create(name, text, old.bornMs, Math.max(nowMs, old.changedMs + 1), past);
+      else this.#create(name, text, Math.max(nowMs, (old?.bornMs ?? ADOPTED) + 1), 0, past);
+    }
+    this.#dropOldDeletions();
+  }
+
+  /** Records what the changed flags of a member do. They beat every adoption. */
+  changeByFlag(changes: Changes, hasMajority: boolean): void {
+    for (const [name, text] of changes) {
+      const old = this.get(name);
+      const isAdopted = old === undefined || old.changedMs < 0;
+      const { bornMs, changedMs, id } = isAdopted ? { bornMs: ADOPTED, changedMs: 0, id: 0 } : old;
+      const step = FLAG_STEP[hasMajority ? 'majority' : 'minority'];
+      const sum = id + step + (this.#newId() % FLAG_STEP.random);
+      const carry = Math.floor(sum / 2 ** (8 * ID_BYTES));
+      const version = { bornMs, changedMs: changedMs + carry, id: sum % 2 ** (8 * ID_BYTES) };
+      this.#put({ name, text, ...version, past: this.#pastOf?.(name, old, text, 'flag') });
     }
     this.#dropOldDeletions();
   }
@@ -186,13 +222,27 @@ export class EntryTable {
   merge(entries: readonly Entry[]): void {
     for (const entry of entries) {
       const old = this.get(entry.name);
-      if (old === undefined || compareEntries(entry, old) > 0) this.#put(entry);
+      if (old === undefined || compareEntries(entry, old) > 0)
+        this.#put(this.#withPast(entry, old));
     }
     this.#dropOldDeletions();
   }
 
-  #create(name: string, text: string | null, bornMs: number, changedMs: number): void {
-    this.#put({ name, text, bornMs, changedMs, id: this.#newId() });
+  /** Adds what this node knows to an entry of 0.7.0. What the node has only adopted may never have been the cluster's. */
+  #withPast(entry: Entry, old: Entry | undefined): Entry {
+    if (entry.past !== undefined || old === undefined) return entry;
+    if (old.changedMs < 0 && entry.text !== null) return entry;
+    return { ...entry, past: this.#pastOf?.(entry.name, old, entry.text, 'command') };
+  }
+
+  #create(
+    name: string,
+    text: string | null,
+    bornMs: number,
+    changedMs: number,
+    past?: string,
+  ): void {
+    this.#put({ name, text, bornMs, changedMs, id: this.#newId(), past });
   }
 
   #put(entry: Entry): void {

@@ -3,15 +3,18 @@
 //
 // A name has up to two values: that of the last start, and that which CONFIG REWRITE or ACL SAVE has written since. The next start
 // brings one of them, because a flag overrides a file. Neither is a change.
+//
+// The file also has the version that each entry with a past had at the last start: see replaced-values.ts.
 
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { Host, Log } from '../../runtime/host.ts';
 import { StartError } from '../../runtime/start-error.ts';
-import type { Entry } from './entries.ts';
+import type { Entry, Version } from './entries.ts';
 import { formatFile, parseFile } from './formats.ts';
 
 /** The kinds of definitions that flags and files declare. */
 export type FlagKind = 'users' | 'settings';
+export const FLAG_KINDS: readonly FlagKind[] = ['users', 'settings'];
 
 /** Null: no flag or file names it. */
 export type Declared = ReadonlyMap<string, string | null>;
@@ -19,12 +22,15 @@ export type Declared = ReadonlyMap<string, string | null>;
 /** `stored`: the cluster stores its definitions. `history`: it was founded as a store that cannot, because its bus was open. */
 type Mark = 'stored' | 'history';
 const MARK = 'mark';
+const SEEN = 'seen ';
 
-/** A declared value that is new to the node. */
-export interface FlagChange {
+/** What the flags and files of this start say of one name, and what the node remembers of its previous start. */
+export interface StartFlag {
+  readonly kind: FlagKind;
   readonly name: string;
-  readonly value: string | null;
-  readonly before: readonly (string | null)[];
+  readonly flag: string | null;
+  readonly saved: readonly (string | null)[];
+  readonly seen: Version | undefined;
 }
 
 export class SavedFlags {
@@ -34,6 +40,8 @@ export class SavedFlags {
   readonly #path: string;
   /** By `KIND NAME`. */
   readonly #values = new Map<string, (string | null)[]>();
+  /** By `seen KIND NAME`. */
+  readonly #seen = new Map<string, Version>();
   /** The last save has failed. */
   #isBehind = false;
 
@@ -60,17 +68,26 @@ export class SavedFlags {
     }
     for (const { name, text } of entries) {
       if (name === MARK) this.mark = text === 'history' ? text : 'stored';
+      else if (name.startsWith(SEEN)) this.#seen.set(name, JSON.parse(text ?? '{}'));
       else this.#values.set(name, JSON.parse(text ?? '[null]'));
     }
   }
 
-  changes(kind: FlagKind, declared: Declared): FlagChange[] {
-    return this.#names(kind, declared).flatMap((name) => {
-      const value = declared.get(name) ?? null;
+  compare(kind: FlagKind, declared: Declared): StartFlag[] {
+    return this.#names(kind, declared).map((name) => {
+      const flag = declared.get(name) ?? null;
       // A setting without a line has become shared with this release.
-      const before = this.#values.get(`${kind} ${name}`) ?? [kind === 'users' ? null : value];
-      return before.includes(value) ? [] : [{ name, value, before }];
+      const saved = this.#values.get(`${kind} ${name}`) ?? [kind === 'users' ? null : flag];
+      return { kind, name, flag, saved, seen: this.#seen.get(`${SEEN}${kind} ${name}`) };
     });
+  }
+
+  noteSeen(kind: FlagKind, name: string, { bornMs, changedMs, id }: Version): void {
+    this.#seen.set(`${SEEN}${kind} ${name}`, { bornMs, changedMs, id });
+  }
+
+  forgetSeen(): void {
+    this.#seen.clear();
   }
 
   /** Takes the values of this start. Those of `keptNames` stay as they are. */
@@ -98,7 +115,10 @@ export class SavedFlags {
 
   /** Holds the server up, which these rare and small saves may. Returns why it has failed, or null. */
   save(): string | null {
-    const lines = [...this.#values].map(([name, values]) => [name, JSON.stringify(values)]);
+    const lines = [...this.#values, ...this.#seen].map(([name, values]) => [
+      name,
+      JSON.stringify(values),
+    ]);
     const all = this.mark === null ? [] : [[MARK, this.mark], ...lines];
     const entries = all.map(([name, text]) => ({ name, text, bornMs: 0, changedMs: 0, id: 0 }));
     try {

@@ -3,42 +3,24 @@
 
 import type { DefinitionStore } from '@slotmesh/commands';
 import type { Config } from '../../config/config.ts';
+import type { Directive } from '../../config/table/directive.ts';
 import { findDirective } from '../../config/table/index.ts';
-import type { DirectiveName } from '../../config/table/names.ts';
 import { isShared } from '../../config/table/shared.ts';
-
-/** The text of an entry. */
-export interface StoredSetting {
-  /** Null: the default, which may be that of the preset. */
-  readonly value: string | null;
-  readonly origin: 'command' | 'flag' | 'preset';
-  /** Unix time. It also makes a repeated change a new text. */
-  readonly atMs: number;
-}
-
-export function formatSetting(setting: StoredSetting): string {
-  return JSON.stringify(setting);
-}
-
-/** Null for a text that this release cannot read. */
-export function parseSetting(text: string): StoredSetting | null {
-  try {
-    const setting = JSON.parse(text);
-    return setting.value === null || typeof setting.value === 'string' ? setting : null;
-  } catch {
-    return null;
-  }
-}
+import type { Declared } from './saved-flags.ts';
+import { type ResolvedSetting, resolveSetting } from './setting-flags.ts';
+import { parseSetting } from './stored-setting.ts';
 
 export class SettingStore implements DefinitionStore {
   readonly isWritable = true;
   /** The text of each entry that has been applied. */
   readonly applied: Map<string, string> = new Map();
   readonly #config: Config;
+  readonly #flags: Declared;
   readonly #changed: () => void;
 
-  constructor(config: Config, changed: () => void) {
+  constructor(config: Config, flags: Declared, changed: () => void) {
     this.#config = config;
+    this.#flags = flags;
     this.#changed = changed;
   }
 
@@ -50,7 +32,7 @@ export class SettingStore implements DefinitionStore {
     const refusals = new Map<string, string>();
     for (const [name, text] of wanted) {
       if (text === null || this.applied.get(name) === text) continue;
-      const refusal = this.#set(name, parseSetting(text));
+      const refusal = this.#set(name, text);
       if (refusal === null) this.applied.set(name, text);
       else refusals.set(name, refusal);
     }
@@ -58,18 +40,17 @@ export class SettingStore implements DefinitionStore {
     return refusals;
   }
 
-  /** A preset only changes defaults, also if another node has stored one of them. */
-  yieldsToFlag(name: string, setting: StoredSetting | null): boolean {
-    return setting?.origin === 'preset' && this.#config.isGiven(name as DirectiveName);
+  /** What this node makes of an entry's text. */
+  resolve(directive: Directive, text: string | null | undefined): ResolvedSetting {
+    return resolveSetting(this.#config, directive, this.#flags.get(directive.name) ?? null, text);
   }
 
-  #set(name: string, setting: StoredSetting | null): string | null {
+  #set(name: string, text: string): string | null {
     const directive = findDirective(name);
-    if (setting === null || directive === undefined || !isShared(directive)) {
+    if (parseSetting(text) === null || directive === undefined || !isShared(directive)) {
       return 'This release does not share that setting';
     }
-    if (this.yieldsToFlag(name, setting)) return null;
-    const outcome = this.#config.set([[name, setting.value ?? this.#config.defaultOf(directive)]]);
+    const outcome = this.#config.set([[name, this.resolve(directive, text).value]]);
     return outcome.kind === 'failed' ? outcome.reason : null;
   }
 }

@@ -12,14 +12,17 @@ import {
   type Entry,
   EntryTable,
   ID_BYTES,
+  type PastOf,
   type TableMark,
 } from './entries.ts';
 import { Exchange, type Send } from './exchange.ts';
-import type { Edits } from './flag-edits.ts';
 import type { DefinitionMessage } from './formats.ts';
 import { TableFile } from './table-file.ts';
 
 export type SyncedKind = DefinitionKind | 'settings';
+
+/** By name, the text that a changed flag gives an entry. Undefined: there is still none. */
+export type Edits = ReadonlyMap<string, (entry: Entry | undefined) => string | null | undefined>;
 
 /** The reply to a change waits this long at most for members that answer but have not confirmed. */
 const CONFIRM_MS_MAX = 1000;
@@ -53,6 +56,7 @@ export interface SyncedDefinitionsParts {
   readonly store: SyncedStore;
   /** What changed flags do. The store follows them at once, and the table when it is up to date: see `recordEdits`. */
   readonly edits?: Edits | undefined;
+  readonly pastOf?: PastOf | undefined;
   /** The limit for one definition that a command makes. */
   readonly bytesMax: () => number;
   /** Whether the cluster's rules let this node change the store now. */
@@ -92,6 +96,7 @@ export class SyncedDefinitions implements SharedDefinitions {
     this.table = new EntryTable(
       () => host.randomBytes(ID_BYTES).reduce((id, b) => 256 * id + b),
       parts.kind === 'settings',
+      parts.pastOf,
     );
     this.#edits = parts.edits ?? new Map();
     this.table.merge(entries);
@@ -147,14 +152,13 @@ export class SyncedDefinitions implements SharedDefinitions {
     return refusal;
   }
 
-  /** Makes the changed flags changes of the cluster. */
-  recordEdits(): void {
-    const changes = [...this.#edited()].filter(
-      ([name, text]) => text !== this.table.get(name)?.text,
-    );
-    if (this.#edits.size > 0) this.distrustStore();
+  /** Makes the changed flags changes of the cluster. Returns the names that this has changed. */
+  recordEdits(edits: Edits): string[] {
+    const changes = this.#edited(edits);
+    if (edits.size > 0) this.distrustStore();
     this.#edits = new Map();
-    if (changes.length > 0) this.#change(new Map(changes));
+    if (changes.size > 0) this.#change(changes, 'flag');
+    return [...changes.keys()];
   }
 
   /** Whether the table is on the disk. */
@@ -163,17 +167,22 @@ export class SyncedDefinitions implements SharedDefinitions {
     return this.table.revision === this.#savingRevision && file.position <= file.savedPosition;
   }
 
-  #edited(): Changes {
-    return new Map(
-      [...this.#edits].map(([name, edit]) => [name, edit(this.table.get(name)?.text)]),
-    );
+  #edited(edits: Edits = this.#edits): Changes {
+    const changes = new Map<string, string | null>();
+    for (const [name, edit] of edits) {
+      const entry = this.table.get(name);
+      const text = edit(entry);
+      if (text !== undefined && text !== entry?.text) changes.set(name, text);
+    }
+    return changes;
   }
 
-  #change(changes: Changes): void {
+  #change(changes: Changes, cause: 'command' | 'flag' = 'command'): void {
     const { host, membership, wake } = this.#parts;
     const { table } = this;
     this.followMembership();
     if (membership.isAlone) table.adopt(changes);
+    else if (cause === 'flag') table.changeByFlag(changes, this.exchange.hasCompared);
     else table.change(changes, Math.floor(host.time.wallMs()));
     this.#save();
     wake();
@@ -335,7 +344,8 @@ export class SyncedDefinitions implements SharedDefinitions {
     for (const held of this.#held.splice(0)) {
       const isSaved = held.position <= file.savedPosition;
       if (!isSaved && file.failure !== null) held.replies.refuse();
-      else if (isSaved && (held.revision <= confirmed || nowMs >= held.untilMs)) held.replies.release();
+      else if (isSaved && (held.revision <= confirmed || nowMs >= held.untilMs))
+        held.replies.release();
       else this.#held.push(held);
     }
   }
