@@ -48,7 +48,7 @@ const LONG = [
   'packages/observer/test/watch.test.ts',
   'apps/slotmesh/test/testing/extensions.test.ts',
   'packages/proxy-core/test/{other-cluster,successor}.test.ts',
-  'packages/proxy-core/test/receipts/{bounds,failover,growth,node-side,refusals}.test.ts',
+  'packages/proxy-core/test/receipts/{bounds,failover,growth,node-side,refusals,watch-at-bound}.test.ts',
   'scripts/test/handbook.test.ts',
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
