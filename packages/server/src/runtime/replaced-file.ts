@@ -1,4 +1,4 @@
-// A small file that is replaced as a whole whenever its state changes.
+// A file that is replaced as a whole whenever its state changes, unless its owner has bytes to append instead.
 //
 // Saves are numbered. A position stands for the state at the time of a `save`, and is on the disk when `savedPosition` has reached
 // it. The content is formatted when a write starts, so ten saves in a row are one write, or two. A save that fails is tried again
@@ -6,18 +6,34 @@
 
 import type { Random } from '@slotmesh/machine';
 import { Backoff } from './backoff.ts';
-import type { FileDone, FileFailure, Host, ReplaceOptions, Timer } from './host.ts';
+import type {
+  AppendFile,
+  FileDone,
+  FileFailure,
+  Host,
+  HostFolders,
+  ReplaceOptions,
+  Timer,
+} from './host.ts';
 import { ProgressWatch } from './progress-watch.ts';
 
 const RETRY = { baseMs: 250, maxMs: 10_000 };
+/** Opening a file syncs its folder, so a file stays open this long for the next append. */
+const OPEN_MS = 1000;
 const HANGING = { code: 'ETIME', step: 'write', message: 'The disk does not answer' };
+
+/** Bytes for the end of a file, which is at `offset`. */
+export interface Appendix {
+  readonly offset: number;
+  readonly bytes: Uint8Array;
+}
 
 /** The owner of the state. */
 export interface FileOwner {
   /** The state as it is now. */
   content(): Uint8Array;
-  /** Appends what has changed since the last write, and calls `done`. Returns false instead if the file has to be replaced. */
-  append?(done: FileDone): boolean;
+  /** What has changed since the last write. Null if the file has to be replaced. */
+  appendix?(): Appendix | null;
   /** Everything up to this position is on the disk. */
   saved(position: number): void;
   /** Nothing beyond the saved position can be saved for now. Called after each attempt. */
@@ -37,6 +53,8 @@ export class ReplacedFile {
   readonly #watch = new ProgressWatch();
   #owner: FileOwner | null = null;
   #retry: Timer | null = null;
+  #open: AppendFile | null = null;
+  #openTimer: Timer | null = null;
   #isWriting = false;
   #closed: (() => void) | null = null;
 
@@ -84,8 +102,31 @@ export class ReplacedFile {
     const { position } = this;
     const owner = this.#owner as FileOwner;
     const written = (failure: FileFailure | null): void => this.#written(position, failure);
-    if (owner.append?.(written)) return;
-    this.#host.files.replace(this.path, owner.content(), written, this.#options);
+    const { files } = this.#host;
+    const appendix = files.folders && owner.appendix?.();
+    if (appendix) {
+      this.#append(files.folders as HostFolders, appendix, written);
+      return;
+    }
+    this.#closeFile();
+    files.replace(this.path, owner.content(), written, this.#options);
+  }
+
+  #append(folders: HostFolders, { offset, bytes }: Appendix, done: FileDone): void {
+    this.#openTimer?.cancel();
+    const write = (file: AppendFile | null, openFailure: FileFailure | null): void => {
+      this.#open = file;
+      if (file === null) done(openFailure);
+      else file.write(offset, bytes, (failure) => (failure ? done(failure) : file.sync(done)));
+    };
+    if (this.#open === null) folders.openAppend(this.path, offset, write);
+    else write(this.#open, null);
+  }
+
+  #closeFile(): void {
+    this.#openTimer?.cancel();
+    this.#open?.close();
+    this.#open = null;
   }
 
   #written(position: number, failure: FileFailure | null): void {
@@ -106,9 +147,12 @@ export class ReplacedFile {
     if (this.failure === null && this.position > this.savedPosition) {
       this.#write();
     } else if (this.#closed !== null) {
+      this.#closeFile();
       this.#closed();
     } else if (this.failure !== null) {
       this.#retry = this.#host.time.after(this.#backoff.failed(), () => this.#write());
+    } else if (this.#open !== null) {
+      this.#openTimer = this.#host.time.after(OPEN_MS, () => this.#closeFile());
     }
   }
 }

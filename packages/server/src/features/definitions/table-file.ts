@@ -1,8 +1,8 @@
 // What a save of a table of definitions writes. A small file is replaced. A large one gets the changes appended, and is replaced when
 // these have doubled it. So a change writes about as many bytes in a large table as in a small one. formats.ts has the format.
 
-import type { FileDone, FileFailure, HostFiles } from '../../runtime/host.ts';
-import type { FileOwner } from '../../runtime/replaced-file.ts';
+import type { FileFailure, HostFiles } from '../../runtime/host.ts';
+import type { Appendix, FileOwner } from '../../runtime/replaced-file.ts';
 import type { EntryTable, TableMark } from './entries.ts';
 import { formatChanges, formatFile, hasAppendedSaves } from './formats.ts';
 
@@ -40,28 +40,18 @@ export class TableFile implements FileOwner {
     return bytes;
   }
 
-  append(done: FileDone): boolean {
-    const { files, path, table } = this.#parts;
-    const { folders } = files;
-    if (folders === undefined || this.#isStopping || this.#replacedBytes <= SMALL_FILE_BYTES)
-      return false;
+  appendix(): Appendix | null {
+    const { table } = this.#parts;
+    if (this.#isStopping || this.#replacedBytes <= SMALL_FILE_BYTES) return null;
     const names = table.namesSince(this.#written.revision);
-    const position = this.#replacedBytes + this.#appendedBytes;
+    const offset = this.#replacedBytes + this.#appendedBytes;
     // The file may have been deleted or replaced meanwhile.
-    if (names === null || this.#sizeOnDisk() !== position) return false;
-    const line = formatChanges(Array.from(names, (name) => table.get(name) ?? name));
-    if (this.#appendedBytes + line.length > this.#replacedBytes) return false;
+    if (names === null || this.#sizeOnDisk() !== offset) return null;
+    const bytes = formatChanges(Array.from(names, (name) => table.get(name) ?? name));
+    if (this.#appendedBytes + bytes.length > this.#replacedBytes) return null;
     this.#written = table.mark;
-    this.#appendedBytes += line.length;
-    folders.openAppend(path, position, (file, openFailure) => {
-      if (file === null) return done(openFailure);
-      const end: FileDone = (failure) => {
-        file.close();
-        done(failure);
-      };
-      file.write(position, line, (failure) => (failure === null ? file.sync(end) : end(failure)));
-    });
-    return true;
+    this.#appendedBytes += bytes.length;
+    return { offset, bytes };
   }
 
   saved(): void {
