@@ -2,13 +2,14 @@
 
 import type { AclLogEvent } from '@slotmesh/acl';
 import { type Arguments, latin1 } from '@slotmesh/resp';
+import { losslessBytesOf } from '@slotmesh/resp/internal';
 import { lineOf } from '../commands/client.ts';
 import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { type Login, refusesLogin } from '../nodes/greeting.ts';
 import { checkDatabase, checkLogin } from '../nodes/login-checks.ts';
 import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
-import { utf8Bytes, utf8Text } from '../runtime/bytes.ts';
+import { utf8Text } from '../runtime/bytes.ts';
 import { startTask, type Task } from '../runtime/task.ts';
 import { type Account, type AccountClient, NO_ANSWER } from '../users/account.ts';
 import { type Refusal, refusalFor } from '../users/rights.ts';
@@ -181,7 +182,7 @@ export class Identity implements AccountClient {
     name: string,
   ): void {
     // The log keeps one character for each byte.
-    const userName = latin1(utf8Bytes(name));
+    const userName = latin1(losslessBytesOf(name));
     const { accounts, time } = this.#client.proxy;
     const event = { reason, object, context, userName, clientInfo: lineOf(this.#client) };
     accounts.denials.add(event, time.wallMs(), DENIALS_MAX);

@@ -2,8 +2,8 @@
 
 import type { AclLogEntry } from '@slotmesh/acl';
 import { type Arguments, type Reply, ReplyError, ReplyWriter } from '@slotmesh/resp';
-import { fieldsOf } from '@slotmesh/resp/internal';
-import { integerAt, wordAt } from '../protocol/arguments.ts';
+import { fieldsOf, losslessBytesOf } from '@slotmesh/resp/internal';
+import { integerAt, losslessTextAt, wordAt } from '../protocol/arguments.ts';
 import { decodeTextReply, errorReply, takeAll } from '../protocol/merge-replies.ts';
 import { latin1Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
@@ -19,7 +19,7 @@ const change: CommandRule = {
   kind: 'nodes',
   *run(call) {
     const reply = yield* onEveryNode(call, excusesOfUsers);
-    yield* call.client.proxy.accounts.refreshAll();
+    yield* call.client.proxy.accounts.refreshAll(changedNames(call.args));
     return reply;
   },
 };
@@ -34,8 +34,19 @@ export const ACL_RULES: CommandRules = {
   ),
   'acl|save': { kind: 'nodes', run: (call) => onEveryNode(call, excusesOfUsers) },
   'acl|log': { kind: 'nodes', run: log, inWorker: logOfWorker },
-  'acl|whoami': { kind: 'local', run: ({ userName }, _args, reply) => reply.text(userName) },
+  'acl|whoami': {
+    kind: 'local',
+    run: ({ userName }, _args, reply) => reply.bulk(losslessBytesOf(userName)),
+  },
 };
+
+/** Missing for ACL LOAD, which may change any user. */
+function changedNames(args: Arguments): Set<string> | undefined {
+  const subcommand = wordAt(args, 1);
+  if (subcommand === 'load') return undefined;
+  const length = Math.min(args.count - 2, subcommand === 'setuser' ? 1 : args.count);
+  return new Set(Array.from({ length }, (_, i) => losslessTextAt(args, i + 2)));
+}
 
 /** The newest entries of the nodes that answer, and of the proxy. The field `node` says which has made an entry. */
 function* log(call: NodesCall): Task<Uint8Array> {

@@ -6,7 +6,7 @@ import {
   readClientFilters,
 } from '@slotmesh/command-table/internal';
 import type { Arguments } from '@slotmesh/resp';
-import { integerAt, textAt } from '../protocol/arguments.ts';
+import { integerAt, losslessTextAt, textAt } from '../protocol/arguments.ts';
 import type { Client, ProxyFacts } from './rule.ts';
 
 export type Filter = ClientFilter<Client>;
@@ -46,7 +46,7 @@ export function filterOf(
 ): Filter | string {
   return readClientFilters({
     args,
-    textOf: textAt,
+    textOf: losslessTextAt,
     printedOf: textAt,
     integerOf: integerAt,
     fields: FIELDS,

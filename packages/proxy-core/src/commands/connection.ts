@@ -3,7 +3,7 @@
 import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
 import { DATABASE_COUNT } from '../cross-slot/databases.ts';
 import type { Login } from '../nodes/greeting.ts';
-import { integerAt, textAt, wordAt } from '../protocol/arguments.ts';
+import { integerAt, losslessTextAt, textAt, wordAt } from '../protocol/arguments.ts';
 import { utf8Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
 import { withOptionHint } from '../settings/option-hint.ts';
@@ -123,7 +123,10 @@ function auth(client: Client, args: Arguments, reply: ReplyWriter): void {
 
 /** The login whose password is argument `i`. The user stands before it, but not in AUTH with one argument. */
 function loginAt(args: Arguments, i: number): Login {
-  return { user: i > 1 ? textAt(args, i - 1) : 'default', password: textAt(args, i) };
+  return {
+    user: i > 1 ? losslessTextAt(args, i - 1) : 'default',
+    password: losslessTextAt(args, i),
+  };
 }
 
 /** With `passLogin` a node decides, before the command runs. */

@@ -2,6 +2,7 @@
 
 import { UPSTASH_NAME_ENDING } from '@slotmesh/command-table/internal';
 import { encodeCommands, loginCommands } from '@slotmesh/resp';
+import { losslessArgumentOf } from '@slotmesh/resp/internal';
 
 /** How the proxy logs in to the nodes, as itself or for a client. */
 export interface Login {
@@ -44,7 +45,8 @@ export function greetingFor(
   // A node with a Sentinel port redirects a connection with such a name. HELLO needs no permission.
   const name = `slotmesh-cluster-proxy${isUpstash ? UPSTASH_NAME_ENDING : ''}`;
   if (asksForMoved || isUpstash) commands.push(['HELLO', String(protocol), 'SETNAME', name]);
-  return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas, user };
+  const bytes = encodeCommands(commands.map((words) => words.map(losslessArgumentOf)));
+  return { bytes, replyCount: commands.length, readsReplicas, user };
 }
 
 /** Whether an error to the greeting only says that the node has no password. HELLO accepts any then, and so does the proxy. */

@@ -4,6 +4,7 @@
 // password is refused at once.
 
 import { encodeCommand } from '@slotmesh/resp';
+import { losslessArgumentOf } from '@slotmesh/resp/internal';
 import type { ClusterNode, RoutedRequest, WriteReply } from '@slotmesh/router';
 import { utf8Text } from '../runtime/bytes.ts';
 import { type Task, waitFor } from '../runtime/task.ts';
@@ -38,7 +39,7 @@ function* check(cluster: Cluster, key: AccessKey, words: readonly string[]): Tas
     );
     router.sendBatch(time.monotonicMs(), caller, {
       slot: primaries.hubSlot(),
-      bytes: encodeCommand(words),
+      bytes: encodeCommand(words.map(losslessArgumentOf)),
       replyCount: 1,
       isRead: true,
       needsPrimary: true,

@@ -7,6 +7,7 @@ import {
   encodedLength,
   writeCommand,
 } from '@slotmesh/resp';
+import { losslessTextOf } from '@slotmesh/resp/internal';
 import { ByteBuffer } from '../runtime/byte-buffer.ts';
 import { concatBytes } from '../runtime/bytes.ts';
 
@@ -22,6 +23,11 @@ export function sizeOf({ starts, ends, count }: Arguments): number {
 /** Argument `i` as text, cut at {@link TEXT_BYTES_MAX}. */
 export function textAt({ buffer, starts, ends }: Arguments, i: number): string {
   return decoder.decode(buffer.subarray(starts[i], Math.min(ends[i], starts[i] + TEXT_BYTES_MAX)));
+}
+
+/** The same for a user's name or password, whose bytes need not be UTF-8. */
+export function losslessTextAt({ buffer, starts, ends }: Arguments, i: number): string {
+  return losslessTextOf(buffer.subarray(starts[i], Math.min(ends[i], starts[i] + TEXT_BYTES_MAX)));
 }
 
 /** Argument `i` in lower case, for words such as options. */

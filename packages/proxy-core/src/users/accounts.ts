@@ -4,6 +4,7 @@
 
 import { AclError, AclLog, type User } from '@slotmesh/acl';
 import { encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
+import { losslessArgumentOf } from '@slotmesh/resp/internal';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { decodeReply } from '../protocol/merge-replies.ts';
@@ -75,7 +76,7 @@ export class Accounts {
   *#ask(account: Account): Task<Reply> {
     const cluster = this.#cluster;
     const number = ++account.asked;
-    const question = encodeCommand(['ACL', 'GETUSER', account.name]);
+    const question = encodeCommand(['ACL', 'GETUSER', losslessArgumentOf(account.name)]);
     const reply = decodeReply(yield* callSlot(cluster, cluster.primaries.hubSlot(), question));
     if (number < account.answered) return reply;
     account.answered = number;
@@ -86,8 +87,10 @@ export class Accounts {
     return reply;
   }
 
-  *refreshAll(): Task<void> {
-    yield* all(Array.from(this.#byName.values(), (account) => this.refresh(account)));
+  /** Refreshes those of these users that have clients. */
+  *refreshAll(names: Iterable<string> = this.#byName.keys()): Task<void> {
+    const accounts = [...names].flatMap((name) => this.#byName.get(name) ?? []);
+    yield* all(accounts.map((account) => this.refresh(account)));
   }
 
   #poll(): void {

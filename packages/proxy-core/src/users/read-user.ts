@@ -3,7 +3,7 @@
 import { AclError, type User, Users } from '@slotmesh/acl';
 import { COMMANDS, type Command, CommandTable } from '@slotmesh/command-table';
 import { latin1, type Reply } from '@slotmesh/resp';
-import { utf8Bytes } from '../runtime/bytes.ts';
+import { losslessBytesOf } from '@slotmesh/resp/internal';
 
 /** The proxy does not know how many databases the nodes have. So FLUSHALL needs `alldbs`. */
 const DATABASES_MAX = 2 ** 31 - 1;
@@ -58,7 +58,7 @@ export function readUser(name: string, reply: Reply): User {
     (selector) => `(${rulesOf(fieldsOf(selector)).map(quoted).join(' ')})`,
   );
   const rules = [isEnabled ? 'on' : 'off', ...rulesOf(fields), ...selectors];
-  const user = build(builtInTable(), latin1(utf8Bytes(name)), rules);
+  const user = build(builtInTable(), latin1(losslessBytesOf(name)), rules);
   sources.set(user, { rules });
   return user;
 }
