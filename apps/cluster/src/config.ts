@@ -1,7 +1,7 @@
 // `config`: its words, and the list of the settings that differ from the standard.
 
 import { readPasswordFile } from '@slotmesh/connect';
-import type { AdminCommand, SurveyedNode } from '@slotmesh/operator';
+import type { AdminCommand, AdminPlan, SurveyedNode } from '@slotmesh/operator';
 import { type Setting, storesSettings } from '@slotmesh/operator/internal';
 import { UsageError } from './errors.ts';
 
@@ -10,21 +10,31 @@ export interface ShowConfig {
 }
 
 /** @throws UsageError */
-export function readConfig([action, ...words]: readonly string[]): AdminCommand | ShowConfig {
+export function readConfig(
+  [action, ...words]: readonly string[],
+  isConfirmed = false,
+): AdminCommand | ShowConfig {
   if (action === undefined) return { name: 'show-config' };
   if (action === 'store' && words.length === 0) return { name: 'config', action };
   if ((action === 'add-password' || action === 'only-password') && words.length === 1) {
     const password = readPasswordFile(words[0]);
     return { name: 'config', action: 'password', password, isOnly: action === 'only-password' };
   }
-  if (action === 'reset' && words.length > 0) return { name: 'config', action, names: words };
+  const change = { name: 'config', isCautious: !isConfirmed } as const;
+  if (action === 'reset' && words.length > 0) return { ...change, action, names: words };
   if (action === 'set' && words.length > 0 && words.length % 2 === 0) {
     const pairs = words.flatMap((word, i) => (i % 2 === 0 ? [[word, words[i + 1]] as const] : []));
-    return { name: 'config', action, pairs };
+    return { ...change, action, pairs };
   }
   throw new UsageError(
     'config takes ADDRESS alone, or with set NAME VALUE, reset NAME, add-password FILE, only-password FILE or store',
   );
+}
+
+/** `config` asks only before it deletes history, and only at a terminal: a script that ran without a question keeps running. */
+export function asksFirst(command: AdminCommand, plan: AdminPlan, isJson: boolean): boolean {
+  const isCautious = command.name === 'config' && command.isCautious === true;
+  return isCautious && plan.needsQuestion === true && !isJson && process.stdin.isTTY === true;
 }
 
 const ORIGINS: Readonly<Record<string, string>> = {

@@ -18,7 +18,7 @@ import { loginCommands, ReplyError } from '@slotmesh/resp';
 import { MigrationError, type NodeAddress, NoReply, PlanError } from '@slotmesh/slot-migration';
 import { BackupDirectoryError } from './backup-directory.ts';
 import { runSchedule } from './backup-schedule.ts';
-import { configReport } from './config.ts';
+import { asksFirst, configReport } from './config.ts';
 import { NodeConnections } from './connections.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf, type ToolFinding } from './health-report.ts';
@@ -137,7 +137,7 @@ async function check(
 }
 
 async function showConfig({ admin, runner, output }: Tool): Promise<number> {
-  const nodes = await runner.run(admin.nodes());
+  const nodes = await runner.run(admin.nodesWithoutUsers());
   const found = await runner.run(admin.settings(nodes));
   output.plan(configReport(nodes, found));
   return found.settings.length > 0 ? DONE : FAILED;
@@ -147,7 +147,7 @@ async function call(
   { options, admin, runner, output }: Tool,
   { words, only }: Extract<ToolCommand, { name: 'call' }>,
 ): Promise<number> {
-  const nodes = (await runner.run(admin.nodes())).filter(
+  const nodes = (await runner.run(admin.nodesWithoutUsers())).filter(
     ({ primary }) => only !== (primary === null ? 'replicas' : 'primaries'),
   );
   // The other words may be a password.
@@ -168,7 +168,8 @@ async function operate(
   const plan = await runner.run(admin.plan(command));
   output.plan(plan);
   if (plan.start === null || options.isDryRun) return DONE;
-  if (!options.isConfirmed && !(await confirm(options.isJson))) return STOPPED;
+  const asks = !options.isConfirmed || asksFirst(command, plan, options.isJson);
+  if (asks && !(await confirm(options.isJson))) return STOPPED;
   let isStopping = false;
   const stop = (): void => {
     if (isStopping) process.exit(INTERRUPTED);

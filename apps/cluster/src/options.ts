@@ -174,7 +174,7 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
       flags: [],
       operandsMax: Infinity,
       isUnasked: true,
-      read: ({ operands }) => readConfig(operands),
+      read: ({ operands, values }) => readConfig(operands, values.yes),
     },
   ],
   ['recover', { flags: ['keep', 'discard'], read: readRecover }],

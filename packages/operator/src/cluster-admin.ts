@@ -137,6 +137,13 @@ export class ClusterAdmin {
 
   /** The nodes of the cluster, without the costly counts of {@link survey}. */
   *nodes(): ClusterTask<SurveyedNode[]> {
+    const nodes = yield* survey(this.#run.cluster, { withUsers: true });
+    this.#checkSeeds();
+    return nodes;
+  }
+
+  /** @internal */
+  *nodesWithoutUsers(): ClusterTask<SurveyedNode[]> {
     const nodes = yield* survey(this.#run.cluster);
     this.#checkSeeds();
     return nodes;

@@ -31,6 +31,8 @@ export interface ClusterSettingsPort {
   problemOf(names: readonly string[]): string | null;
   /** Gives shared directives their defaults. */
   reset(names: readonly string[]): string | null;
+  /** The values that {@link reset} would give these shared directives. */
+  defaultsOf?(names: readonly string[]): string[];
   list(): SettingRow[];
   /** The directives that would have another value after a restart. */
   unsaved(): string[];

@@ -1,10 +1,11 @@
 // What a new cluster stores of its founders' flags: only those that all founders have alike. The others stay with their nodes.
 // A node of an earlier release refuses some of these commands. That is no error, because the founding works without them.
 
-import { textOf } from '@slotmesh/resp/internal';
+import { losslessTextOf, textOf } from '@slotmesh/resp/internal';
 import type { ClusterTask, NodeAddress } from '@slotmesh/slot-migration';
 import type { ClusterAccess, Command } from '@slotmesh/slot-migration/internal';
 import { groupBy } from './survey.ts';
+import { LIST_USERS } from './users.ts';
 
 const SETTINGS = ['CLUSTER', 'SETTINGS'];
 const OPEN_DEFAULT = /^user default on nopass (sanitize-payload )?~\* &\* \+@all$/;
@@ -20,8 +21,8 @@ export function* keepConflictingUsers(
   cluster: ClusterAccess,
   founders: readonly NodeAddress[],
 ): ClusterTask<void> {
-  const lines = (yield* listAll(cluster, founders, ['ACL', 'LIST']))
-    .map((line) => textOf(line))
+  const lines = (yield* listAll(cluster, founders, LIST_USERS))
+    .map(losslessTextOf)
     .filter((line) => !OPEN_DEFAULT.test(line));
   const forms = new Set(lines.map((line) => line.split(' ').sort().join(' ')));
   const names = new Set(lines.map((line) => line.split(' ')[1]));

@@ -13,6 +13,7 @@ import { refuse } from './errors.ts';
 import { storeCommonFlags } from './founding-flags.ts';
 import { requireJoined } from './no-cluster.ts';
 import { listOf } from './node-names.ts';
+import { hazardsOf, type SettingPairs, warningsOf } from './setting-hazards.ts';
 import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
 import {
   groupBy,
@@ -23,9 +24,14 @@ import {
   type SurveyedNode,
   survey,
 } from './survey.ts';
+import { quotedName } from './users.ts';
 
 /** A change of what a cluster stores for all its nodes. */
-export type ConfigRequest = { readonly name: 'config' } & (
+export type ConfigRequest = {
+  readonly name: 'config';
+  /** Values that would stop the store are refused. Otherwise the plan warns of them. @internal */
+  readonly isCautious?: boolean;
+} & (
   | { readonly action: 'store' }
   /** Of the user `default`. With `isOnly` its other passwords end. */
   | { readonly action: 'password'; readonly password: string; readonly isOnly: boolean }
@@ -98,15 +104,20 @@ export function commonSettings(settings: readonly Setting[], nodeCount: number):
     .map(([first]) => first);
 }
 
-/** The nodes that have not saved the same users, functions and settings as the first one. */
-function behindOf(live: readonly LiveNode[]): LiveNode[] {
+type StoredKind = 'users' | 'settings';
+
+/** The nodes that do not have the same definitions as the first one. */
+function behindOf(live: readonly LiveNode[], kinds: readonly StoredKind[]): LiveNode[] {
   const digestsOf = ({ report }: LiveNode): string =>
-    ['users', 'settings'].map((kind) => report.info.get(`cluster_${kind}_digest`)).join();
+    kinds.map((kind) => report.info.get(`cluster_${kind}_digest`)).join();
   return live.filter((node) => !storesSettings(node) || digestsOf(node) !== digestsOf(live[0]));
 }
 
-function awaitSpread(nodes: readonly SurveyedNode[]): Step[] {
-  const behind = behindOf(nodes.filter(isLive).filter(canStore));
+function awaitSpread(
+  nodes: readonly SurveyedNode[],
+  kinds: readonly StoredKind[] = ['users', 'settings'],
+): Step[] {
+  const behind = behindOf(nodes.filter(isLive).filter(canStore), kinds);
   const detail = `${listOf(behind)} must get them`;
   return behind.length === 0
     ? []
@@ -187,7 +198,7 @@ function requireAlike(nodes: readonly SurveyedNode[]): void {
       "the primaries' function libraries differ. Make them equal first; 'check' says where they differ",
     );
   }
-  const odd = oddUsers(live).map((name) => JSON.stringify(name));
+  const odd = oddUsers(live).map(quotedName);
   if (odd.length > 0)
     refuse(
       `the nodes' users differ: ${odd.slice(0, 10).join(', ')}. Make them equal first; 'check' says where they differ`,
@@ -197,8 +208,11 @@ function requireAlike(nodes: readonly SurveyedNode[]): void {
 function* store({ cluster }: Run, nodes: readonly SurveyedNode[]): ClusterTask<Operation> {
   const whenDone = 'the cluster stores its users, functions and settings';
   const replan = function* (): ClusterTask<Stages> {
-    const now = yield* survey(cluster);
-    if (!now.some(storesSettings)) requireAlike(now);
+    let now = yield* survey(cluster);
+    if (!now.some(storesSettings)) {
+      now = yield* survey(cluster, { withUsers: true });
+      requireAlike(now);
+    }
     return yield* stepsToStore(cluster, now.filter(isLive));
   };
   const stages = yield* replan();
@@ -227,17 +241,21 @@ function* order(
   if (error !== null) throw error;
 }
 
-/** Sends a command to one node, and waits until the others have the change. `names` are its directives. @throws AdminError */
-function* changeStored(
+/** The node that gets a change, and passes it on. @throws AdminError */
+function storingNode(nodes: readonly SurveyedNode[]): LiveNode {
+  const storing = nodes.filter(isLive).filter(storesSettings);
+  return ownersOf(storing).at(0) ?? storing.at(0) ?? refuse(NOT_STORED);
+}
+
+/** Sends a command to one node, and waits until the others have the change. @throws AdminError */
+function changeStored(
   { cluster }: Run,
   nodes: readonly SurveyedNode[],
+  kind: StoredKind,
   text: string,
   command: Command,
-  names: readonly string[] = [],
-): ClusterTask<Operation> {
-  const storing = nodes.filter(isLive).filter(storesSettings);
-  const node = ownersOf(storing).at(0) ?? storing.at(0) ?? refuse(NOT_STORED);
-  if (names.length > 0) yield* order(cluster, node, ['CLUSTER', 'SETTINGS', 'CHECK', ...names]);
+): Operation {
+  const node = storingNode(nodes);
   let isSent = false;
   const step: Step = {
     kind: 'work',
@@ -253,7 +271,7 @@ function* changeStored(
     *replan() {
       if (!isSent) return [[step]];
       const now = yield* survey(cluster);
-      const waits = awaitSpread(now);
+      const waits = awaitSpread(now, [kind]);
       const refusing = now.filter(
         ({ report }) => Number(report?.info.get('cluster_settings_left_out')) > 0,
       );
@@ -263,6 +281,46 @@ function* changeStored(
     },
     remarks: down.length > 0 ? [`${listOf(down)} will get the change when it is back.`] : [],
     whenDone: 'the settings are stored',
+  };
+}
+
+/** The values that a reset gives. A node of 0.7.0 does not say, and its reset ends the history. */
+function* defaultsOf(
+  cluster: ClusterAccess,
+  { id }: LiveNode,
+  names: readonly string[],
+): ClusterTask<SettingPairs> {
+  const command = ['CLUSTER', 'SETTINGS', 'DEFAULT', ...names];
+  const [reply] = yield* cluster.command(id, [command], /^(ERR syntax|NOPERM)/);
+  if (Array.isArray(reply)) return names.map((name, i) => [name, textOf(reply[i])]);
+  return names.filter((name) => /-history-seconds$/i.test(name)).map((name) => [name, '0']);
+}
+
+/** @throws AdminError */
+function* changeSettings(
+  run: Run,
+  nodes: readonly SurveyedNode[],
+  request: ConfigRequest & { readonly action: 'set' | 'reset' },
+): ClusterTask<Operation> {
+  const { cluster } = run;
+  const node = storingNode(nodes);
+  const isSet = request.action === 'set';
+  const names = isSet ? request.pairs.map(([name]) => name) : request.names;
+  if (names.length > 0) yield* order(cluster, node, ['CLUSTER', 'SETTINGS', 'CHECK', ...names]);
+  const pairs = isSet ? request.pairs : yield* defaultsOf(cluster, node, names);
+  const hazards = yield* hazardsOf(cluster, nodes, pairs);
+  if (request.isCautious && hazards.outages.length > 0)
+    refuse(`that would stop the store: ${hazards.outages.join('; ')}. Add --yes to do it anyway`);
+  const list = names.join(', ');
+  const text = isSet ? `Set ${list} at all nodes` : `Give ${list} the default at all nodes`;
+  const command = isSet
+    ? [...SET_STORED, ...pairs.flat()]
+    : ['CLUSTER', 'SETTINGS', 'RESET', ...names];
+  const operation = changeStored(run, nodes, 'settings', text, command);
+  return {
+    ...operation,
+    remarks: [...(operation.remarks ?? []), ...warningsOf(hazards)],
+    needsQuestion: hazards.deletions.length > 0,
   };
 }
 
@@ -276,7 +334,7 @@ export function* configure(run: Run, request: ConfigRequest): ClusterTask<Operat
     const text = isOnly
       ? 'Make it the only password of the user default'
       : 'Add the password to the user default';
-    return yield* changeStored(run, nodes, text, [
+    return changeStored(run, nodes, 'users', text, [
       'ACL',
       'SETUSER',
       'default',
@@ -284,12 +342,5 @@ export function* configure(run: Run, request: ConfigRequest): ClusterTask<Operat
       `>${password}`,
     ]);
   }
-  if (request.action === 'reset') {
-    const { names } = request;
-    const text = `Give ${names.join(', ')} the default at all nodes`;
-    return yield* changeStored(run, nodes, text, ['CLUSTER', 'SETTINGS', 'RESET', ...names], names);
-  }
-  const names = request.pairs.map(([name]) => name);
-  const text = `Set ${names.join(', ')} at all nodes`;
-  return yield* changeStored(run, nodes, text, [...SET_STORED, ...request.pairs.flat()], names);
+  return yield* changeSettings(run, nodes, request);
 }

@@ -24,6 +24,8 @@ export interface AdminPlan {
   readonly steps: readonly object[];
   /** Carries it out. Null if there is nothing to do. */
   readonly start: (() => AdminTask<MigrationResult>) | null;
+  /** It deletes something, although its command usually does not. @internal */
+  readonly needsQuestion?: boolean;
 }
 
 export interface Call {
@@ -71,6 +73,8 @@ export interface Operation {
   readonly remarks?: readonly string[];
   /** Why there is nothing to do, if no step is missing. */
   readonly whenDone: string;
+  /** See {@link AdminPlan.needsQuestion}. */
+  readonly needsQuestion?: boolean;
 }
 
 const REPEAT_MS = 1000;
@@ -101,6 +105,7 @@ export function planOf(run: Run, operation: Operation, onStep: (text: string) =>
     ],
     steps,
     start: () => converge(run, operation.replan, onStep),
+    ...(operation.needsQuestion && { needsQuestion: true }),
   };
 }
 

@@ -29,6 +29,7 @@ import {
 } from '@slotmesh/slot-migration/internal';
 import { AdminError } from './errors.ts';
 import { extensionsOf } from './extensions.ts';
+import { LIST_USERS, usersOf } from './users.ts';
 
 /** What a node says about itself. */
 export interface NodeReport {
@@ -39,7 +40,10 @@ export interface NodeReport {
   readonly info: Info;
   /** Null if it does not list them. */
   readonly libraries: Libraries | null;
-  /** The rules of each user by its name, with hashes of passwords. Null or missing if the node does not list them. */
+  /**
+   * The rules of each user by its name, with hashes of passwords. Null or missing if the node does not list them. In a word that is not
+   * UTF-8, each byte above 127 is the unpaired surrogate U+DC00 plus its value.
+   */
   readonly users?: ReadonlyMap<string, string> | null;
   /** `cluster-databases`; 1 if the server has no such directive. Null or missing if the node refuses CONFIG GET. */
   readonly databases?: number | null;
@@ -157,18 +161,19 @@ const REPORT = [
   // Other servers know only the first section.
   ['INFO', 'default', 'slotmesh', 'crossslotstats', 'tls'],
   ['CLUSTER', 'INFO'],
-  ['ACL', 'LIST'],
   ['CONFIG', 'GET', 'cluster-databases', 'slotmesh-json', 'slotmesh-bloom', ...SETTINGS],
-  ['CLIENT', 'INFO'],
 ];
+const CLIENT_INFO = ['CLIENT', 'INFO'];
 
-/** All nodes of the cluster: each primary in the order of the slots, followed by its replicas. */
-export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
+/** All nodes of the cluster: each primary in the order of the slots, followed by its replicas. Users can be megabytes. */
+export function* survey(
+  cluster: ClusterAccess,
+  { withUsers = false }: { readonly withUsers?: boolean } = {},
+): ClusterTask<SurveyedNode[]> {
+  const commands = [...REPORT, ...(withUsers ? [LIST_USERS] : []), CLIENT_INFO];
   yield* cluster.look();
   const views = [...cluster.allViews.values()];
-  const replies = yield* cluster.exchange(
-    views.map(({ self }) => ({ node: self, commands: REPORT })),
-  );
+  const replies = yield* cluster.exchange(views.map(({ self }) => ({ node: self, commands })));
   // A node whose disk or replicas stall holds this reply back, and all others of the same batch.
   const libraries = yield* cluster.exchange(
     views.map(({ self }) => ({ node: self, commands: [LIST_LIBRARIES] })),
@@ -177,7 +182,7 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
   const reports = new Map<string, NodeReport>();
   const ips = new Map<string, string>();
   for (const [i, view] of views.entries()) {
-    const own = replies.slice(i * REPORT.length, (i + 1) * REPORT.length);
+    const own = replies.slice(i * commands.length, (i + 1) * commands.length);
     ips.set(view.self, ipOf(cluster.addressOf(view.self), ownEntryOf(view).port, own));
     const error = errorOf(own[0], cluster.nameOf(view.self), REPORT[0]);
     if (error === null)
@@ -261,10 +266,11 @@ function requireNode(address: NodeAddress, info: Info): void {
   throw new MigrationError('NOT_A_CLUSTER', message);
 }
 
+/** `rest` has the reply to CLIENT INFO, and before it that to ACL LIST, if that was sent. */
 function reportOf(
   address: NodeAddress,
   view: ClusterView,
-  [libraries, info, clusterInfo, users, config]: readonly ClusterReply[],
+  [libraries, info, clusterInfo, config, ...rest]: readonly ClusterReply[],
 ): NodeReport {
   const fields = infoOf(info, clusterInfo);
   requireNode(address, fields);
@@ -275,7 +281,7 @@ function reportOf(
     view,
     info: fields,
     libraries: librariesOf(libraries),
-    users: usersOf(users),
+    ...(rest.length > 1 && { users: usersOf(rest[0]) }),
     databases: isFailure(config) ? null : Number(settings.get('cluster-databases') || 1),
     settings,
     extensions: extensionsOf(info),
@@ -283,14 +289,7 @@ function reportOf(
   };
 }
 
-/** Reads the lines of ACL LIST: `user NAME RULES`. */
-function usersOf(reply: ClusterReply): ReadonlyMap<string, string> | null {
-  if (!Array.isArray(reply)) return null;
-  const lines = reply.map((line) => textOf(line).split(' '));
-  return new Map(lines.map(([, name, ...rules]) => [name, rules.join(' ')]));
-}
-
-const INSPECTION = [['CLUSTER', 'NODES'], LIST_LIBRARIES, ...REPORT];
+const INSPECTION = [['CLUSTER', 'NODES'], LIST_LIBRARIES, ...REPORT, LIST_USERS, CLIENT_INFO];
 
 /**
  * The nodes at these addresses, which need not be part of the cluster.

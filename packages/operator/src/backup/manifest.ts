@@ -1,6 +1,7 @@
 // A backup is a folder with an RDB file of each primary, and backup.json, which says which slots count in each file.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { concatBytes } from '@slotmesh/resp/internal';
 import { AdminError } from '../admin/errors.ts';
 
 /** The folder of a backup. Its errors pass through the tasks. */
@@ -71,9 +72,9 @@ export function writeManifest(folder: BackupFolder, manifest: Manifest): void {
 /** Null if the folder has none. @throws AdminError `BAD_BACKUP` */
 export function readManifest(folder: BackupFolder): Manifest | null {
   if (!folder.list().includes(MANIFEST_FILE)) return null;
-  const chunks = Array.from(folder.read(MANIFEST_FILE), (chunk) => [...chunk]);
+  const chunks = Array.from(folder.read(MANIFEST_FILE), (chunk) => new Uint8Array(chunk));
   try {
-    const text = new TextDecoder().decode(Uint8Array.from(chunks.flat()));
+    const text = new TextDecoder().decode(concatBytes(chunks));
     const { format, isComplete, shards, users, settings } = JSON.parse(text);
     if (format !== FORMAT) throw new Error(`its format is ${format}, not ${FORMAT}`);
     if (!Array.isArray(shards)) throw new Error('it lists no shards');

@@ -23,7 +23,7 @@ import { AdminError, refuse } from '../admin/errors.ts';
 import { surveyLoaded } from '../admin/loads.ts';
 import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
-import { definitionSteps, type WantedDefinitions } from './definitions.ts';
+import { definitionRemarks, definitionSteps, type WantedDefinitions } from './definitions.ts';
 import { absentKeys, expectedKeys } from './expected-keys.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
 import type { KeyCommand } from './key-commands.ts';
@@ -114,7 +114,7 @@ export function* restore(
     },
   };
   // The users come last, because the one of this command may lose its rights.
-  const later = definitionSteps(run, nodes, whole.definitions, options).map(
+  const later = (yield* definitionSteps(run, nodes, whole.definitions, options)).map(
     (one): Step => ({
       ...one,
       *run() {
@@ -130,7 +130,10 @@ export function* restore(
     *replan() {
       return stages();
     },
-    remarks: isResumed ? ['This continues an interrupted restore.'] : [],
+    remarks: [
+      ...(isResumed ? ['This continues an interrupted restore.'] : []),
+      ...definitionRemarks(whole.definitions, options),
+    ],
     whenDone:
       "no shard of the backup is lost. Name lost slots with --slots, or bring deleted keys back with 'rewind'",
   };

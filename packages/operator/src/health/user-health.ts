@@ -2,6 +2,7 @@
 
 import { listOf } from '../admin/node-names.ts';
 import type { LiveNode } from '../admin/survey.ts';
+import { quotedName } from '../admin/users.ts';
 import { ADVICE } from './advice.ts';
 import type { Finding } from './finding.ts';
 
@@ -18,11 +19,12 @@ export function differentUsers(live: readonly LiveNode[]): Finding[] {
   const isSynced = listing.every(({ report }) => report.info.has('cluster_users_digest'));
   const advice = isSynced ? ADVICE.usersUnconfirmed : ADVICE.usersDiffer;
   const findings = [...names].sort().flatMap((name): Finding[] => {
+    if (new Set(listing.map(({ report }) => report.users?.get(name))).size === 1) return [];
     const formOf = ({ report }: LiveNode) => normalForm(report.users?.get(name), comparesCommands);
     const usual = largestGroup(listing, formOf);
     const odd = listing.filter((node) => !usual.includes(node));
     if (odd.length === 0) return [];
-    const user = `The user ${JSON.stringify(name)}`;
+    const user = `The user ${quotedName(name)}`;
     const message =
       formOf(usual[0]) === null
         ? `${user} exists only on ${listOf(odd)}.`

@@ -352,6 +352,16 @@ export class Config {
     return directive.guarded && !isAllowed ? "can't set protected config" : null;
   }
 
+  /** The value that {@link set} would give a directive. Null if it would refuse the text. @internal */
+  preview(directive: Directive, text: string): string | null {
+    try {
+      return this.#parseText(directive, text);
+    } catch (error) {
+      if (!(error instanceof DirectiveError)) throw error;
+      return null;
+    }
+  }
+
   #parseText(directive: Directive, value: string): string {
     const words = value === '' ? [] : value.split(' ');
     return this.#parse(directive, directive.kind.takesMany ? words : [value], null);

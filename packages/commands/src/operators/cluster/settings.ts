@@ -32,13 +32,22 @@ export function clusterSettingsCommand(
   else if (count === WORDS_MAX) context.error(SYNTAX_ERROR);
   else if (isWord(args, 2, 'LIST') && count === 0) writeRows(settings.list(), reply);
   else if (isWord(args, 2, 'CHECK')) answer(settings.problemOf(names));
-  else if (isWord(args, 2, 'STORE')) answer(settings.begin(names));
+  else if (isWord(args, 2, 'DEFAULT') && settings.defaultsOf !== undefined) {
+    const problem = settings.problemOf(names);
+    if (problem === null) writeTexts(settings.defaultsOf(names), reply);
+    else answer(problem);
+  } else if (isWord(args, 2, 'STORE')) answer(settings.begin(names));
   else if (isWord(args, 2, 'APART') && count > 0) answer(settings.keepApart?.(names) ?? null);
   else if (isWord(args, 2, 'RESET') && count > 0) answer(settings.reset(names));
   else if (isWord(args, 2, 'FOUND') && count === 0) {
     definitions?.founding?.();
     answer(null);
   } else context.error(SYNTAX_ERROR);
+}
+
+function writeTexts(texts: readonly string[], reply: ReplyWriter): void {
+  reply.array(texts.length);
+  for (const text of texts) reply.text(text);
 }
 
 function writeRows(rows: readonly SettingRow[], reply: ReplyWriter): void {

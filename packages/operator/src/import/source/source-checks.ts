@@ -1,10 +1,18 @@
 // Checks a running source before anything is copied, and names what stays behind.
 
 import { ReplyError } from '@slotmesh/resp';
-import { fieldsOf, type Info, listOf, textOf } from '@slotmesh/resp/internal';
+import {
+  fieldsOf,
+  type Info,
+  listOf,
+  losslessArgumentOf,
+  losslessTextOf,
+  textOf,
+} from '@slotmesh/resp/internal';
 import { NoReply } from '@slotmesh/slot-migration';
 import { databasesOf, type Libraries } from '@slotmesh/slot-migration/internal';
 import { extensionsOf } from '../../admin/extensions.ts';
+import { quotedName } from '../../admin/users.ts';
 import type { Server } from '../connection.ts';
 import { Disruption, refuse } from '../errors.ts';
 import type { ImportCommand } from '../ports.ts';
@@ -114,7 +122,10 @@ export function* remarksOn(
   ];
   const [users, modules, ...settings] = yield* source.channel.exchange(primaries[0], questions);
   const [ownUsers, ownModules, ...ownSettings] = yield* target.channel.exchange(shard, questions);
-  const lacking = (names: string[], own: string[]) => names.filter((one) => !own.includes(one));
+  const lacking = (names: string[], own: string[]): string[] => {
+    const known = new Set(own);
+    return names.filter((one) => !known.has(one));
+  };
   const [wanted, present] = [settings, ownSettings].map((replies) =>
     fieldsOf(replies.flatMap(listOf)),
   );
@@ -129,7 +140,9 @@ export function* remarksOn(
   const lists: [string, string[]][] = [
     [
       'The cluster lacks these users',
-      lacking(listOf(users).map(textOf), listOf(ownUsers).map(textOf)),
+      lacking(listOf(users).map(losslessTextOf), listOf(ownUsers).map(losslessTextOf)).map(
+        (name) => (losslessArgumentOf(name) === name ? name : quotedName(name)),
+      ),
     ],
     ['Settings differ', differing],
     [

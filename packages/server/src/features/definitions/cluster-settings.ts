@@ -91,17 +91,23 @@ export class ClusterSettings implements ClusterSettingsPort {
   }
 
   set(pairs: readonly (readonly [string, string])[], isLocal: boolean): ConfigSetOutcome {
-    const { config } = this.#parts;
-    const outcome = config.set(pairs, isLocal);
-    if (outcome.kind !== 'ok') return outcome;
+    const { config, synced } = this.#parts;
     const changes = new Map<string, string>();
     for (const [name, given] of pairs) {
       for (const directive of sharedAmong([name])) {
-        const chosen = namedParts(directive.name, config.textOf(directive), given.split(' '));
-        changes.set(...this.#changed(directive, chosen, 'command'));
+        // A text past the limit is refused before it is parsed, which would take long.
+        let reason = synced()?.refusalOf(new Map([[directive.name, given]]));
+        const value = reason ? null : config.preview(directive, given);
+        if (value !== null) {
+          const chosen = namedParts(directive.name, value, given.split(' '));
+          changes.set(...this.#changed(directive, chosen, 'command'));
+          reason = synced()?.refusalOf(changes);
+        }
+        if (reason) return { kind: 'failed', name, reason };
       }
     }
-    if (changes.size > 0) this.#record(changes);
+    const outcome = config.set(pairs, isLocal);
+    if (outcome.kind === 'ok' && changes.size > 0) this.#record(changes);
     return outcome;
   }
 
@@ -122,6 +128,11 @@ export class ClusterSettings implements ClusterSettingsPort {
     });
     this.#record(new Map(changes));
     return null;
+  }
+
+  defaultsOf(names: readonly string[]): string[] {
+    const directives = names.flatMap((name) => findDirective(name) ?? []);
+    return directives.map((one) => foundingDefaultOf(this.#parts.config, one));
   }
 
   #changed(
