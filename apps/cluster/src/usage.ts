@@ -84,7 +84,8 @@ const COMMANDS: readonly CommandHelp[] = [
     summary: 'Shows each changed setting with its origin, or changes one for the whole cluster.',
     example: '127.0.0.1:7000 set notify-keyspace-events Ex',
     options: `
-  set NAME VALUE             stores a shared setting, also for nodes that are down or join later
+  set NAME VALUE             stores a shared setting, also for nodes that are down or join later;
+                             a value that would stop the store needs --yes
   reset NAME                 gives it the default, which may be that of the preset
   add-password FILE          the user default also gets the password in this file
   only-password FILE         it keeps no other one
@@ -177,7 +178,7 @@ const COMMANDS: readonly CommandHelp[] = [
   --replace-keys             also into a cluster with keys; overwrites those that the backup has
   --missing-only             only shards that the cluster has lost, and only keys that do not exist
   --slots SLOTS              with it: these slots are the lost ones
-  --with-users               also the users; the one that logs in here keeps its passwords
+  --with-users               also the users; the one that logs in here stays on, with its passwords
   --with-settings            also the shared settings`,
   },
   {
