@@ -8,6 +8,7 @@ import { errorCode, FileError, type FileStep, type Maybe } from '@slotmesh/io';
 import { inheritOwner } from '@slotmesh/io/internal';
 import type { AppendFile, FileDone, FileFailure, FolderEntry, HostFolders } from '@slotmesh/server';
 import { queued, queuedFileSystem } from './disk-queue.ts';
+import { spaceOf } from './disk-space.ts';
 
 /** Node.js refuses to write 2 GiB or more in one call. */
 const WRITE_BYTES_MAX = 2 ** 30;
@@ -38,8 +39,7 @@ export class NodeFolders implements HostFolders {
   /** @internal */
   space(folder: string): { readonly totalBytes: number; readonly freeBytes: number } | null {
     try {
-      const { bsize, blocks, bavail } = fs.statfsSync(folder);
-      return blocks > 0 ? { totalBytes: bsize * blocks, freeBytes: bsize * bavail } : null;
+      return spaceOf(fs.statfsSync(folder));
     } catch {
       return null;
     }

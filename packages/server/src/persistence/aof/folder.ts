@@ -155,18 +155,6 @@ export class Folder {
 
   // ---- history -----------------------------------------------------------------------------------------------------
 
-  /** The history files that no point in time after `sinceMs` needs: a base that was complete before then has replaced them. */
-  obsoleteHistory(sinceMs: number): AofFile[] {
-    const { base, history } = this.manifest;
-    if (sinceMs === Number.POSITIVE_INFINITY || history.length === 0) return [...history];
-    const times = new Map(this.#folders.list(this.path)?.map((one) => [one.name, one.modifiedMs]));
-    // The history is sorted from new to old, and each base follows the incremental files that continue it.
-    const oldestNeeded = [base, ...history].findIndex(
-      (one) => one !== null && !isIncremental(one) && (times.get(one.name) ?? 0) <= sinceMs,
-    );
-    return oldestNeeded < 0 ? [] : history.slice(oldestNeeded);
-  }
-
   /** Deletes history files, and then their lines. So a crash leaves no file that the manifest has forgotten. */
   *removeHistory(files: readonly AofFile[]): Steps {
     if (files.length === 0) return;

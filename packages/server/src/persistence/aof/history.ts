@@ -10,6 +10,7 @@ import type { InfoField } from '@slotmesh/metrics';
 import type { Config } from '../../config/config.ts';
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { FolderEntry, Host, Log } from '../../runtime/host.ts';
+import { BaseAges } from './base-ages.ts';
 import { Downloads } from './downloads.ts';
 import { type Folder, isIncremental } from './folder.ts';
 import type { Steps } from './steps.ts';
@@ -42,16 +43,22 @@ export class History implements HistoryPort {
   dueMs = 0;
   readonly #parts: HistoryParts;
   readonly #downloads: Downloads;
+  readonly #ages: BaseAges;
+  /** The base at the last beat. */
+  #base: AofFile | null = null;
   #keptUntilMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(parts: HistoryParts) {
     this.#parts = parts;
     this.#downloads = new Downloads(parts.host);
+    this.#ages = new BaseAges(parts.host.time);
   }
 
   /** To be called at each beat. */
   tick(): void {
-    const { host, processor } = this.#parts;
+    const { host, processor, folder: current } = this.#parts;
+    const folder = current();
+    if (folder !== null && folder.manifest.base !== this.#base) this.#basesOf(folder);
     if (processor().dataset.importState.isRewinding)
       this.#keptUntilMs = host.time.monotonicMs() + UNDO_MS;
   }
@@ -83,10 +90,8 @@ export class History implements HistoryPort {
 
   #obsolete(folder: Folder): AofFile[] {
     const { host, config, log, failure } = this.#parts;
-    const keptMs = 1000 * config.number('slotmesh-aof-history-seconds');
     const isUndoKept = host.time.monotonicMs() < this.#keptUntilMs;
-    const sinceMs = keptMs === 0 ? Number.POSITIVE_INFINITY : host.time.wallMs() - keptMs;
-    const old = isUndoKept ? [] : folder.obsoleteHistory(sinceMs);
+    const old = isUndoKept ? [] : this.#tooOld(folder);
     const { base, incrementals, history } = folder.manifest;
     const space = old.length < history.length ? host.files.folders?.space?.(folder.path) : null;
     if (!space) return old;
@@ -109,6 +114,37 @@ export class History implements HistoryPort {
       log.notice('The oldest history of the append-only file goes early, to keep room on the disk');
     }
     return history.slice(count);
+  }
+
+  get #keptMs(): number {
+    return 1000 * this.#parts.config.number('slotmesh-aof-history-seconds');
+  }
+
+  /** The history files that no time within the limit needs: a base that was complete before then has replaced them. */
+  #tooOld(folder: Folder): AofFile[] {
+    const { base, history } = folder.manifest;
+    if (this.#keptMs === 0) return [...history];
+    const oldestNeeded = this.#basesOf(folder).find(({ ageMs }) => ageMs >= this.#keptMs)?.file;
+    if (oldestNeeded === undefined) return [];
+    return history.slice([base, ...history].indexOf(oldestNeeded));
+  }
+
+  /** The newest first. */
+  #basesOf(folder: Folder): { file: AofFile; ageMs: number }[] {
+    const { base, history } = folder.manifest;
+    this.#base = base;
+    const bases = [
+      ...(base === null ? [] : [base]),
+      ...history.filter((one) => !isIncremental(one)),
+    ];
+    const datesOf = (): Map<string, number> =>
+      new Map([...this.#entriesOf(folder)].map(([name, { modifiedMs }]) => [name, modifiedMs]));
+    const ages = this.#ages.of(
+      bases.map(({ name }) => name),
+      datesOf,
+      this.#keptMs,
+    );
+    return bases.map((file, i) => ({ file, ageMs: ages[i] }));
   }
 
   #entriesOf(folder: Folder): Map<string, FolderEntry> {
