@@ -163,13 +163,8 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     edits: [
       {
         file: 'operator/src/rewind/states.ts',
-        find: 'const fromMs = isNoted ? noteMs : this.#writtenMs;',
+        find: 'const fromMs = isNoted ? noteMs + Number(this.#hasFlushSinceNote) : this.#writtenMs;',
         replace: 'const fromMs = isNoted ? 0 : this.#writtenMs;',
-      },
-      {
-        file: 'operator/src/rewind/history.ts',
-        find: 'reachedMs > timeMs &&',
-        replace: 'reachedMs < 0 &&',
       },
     ],
     options: { incidents: ['rewind'] },

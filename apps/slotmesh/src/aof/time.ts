@@ -12,8 +12,14 @@ export const timeText = (timeMs: number): string => new Date(timeMs).toISOString
 
 const millisecondsOf = (fraction = ''): number => Number(fraction.padEnd(3, '0').slice(0, 3));
 
-/** Unix milliseconds. A time without a zone is local, as in the server's log. */
-export function parseTime(text: string): number {
+/** False for a time that {@link parseTime} takes to be local. */
+export function hasZone(text: string): boolean {
+  const match = ISO.exec(text.trim());
+  return match === null || match[5] !== undefined;
+}
+
+/** Unix milliseconds. A time without a zone is local, as in the server's log. `refusal` is the error for a text that is no time. */
+export function parseTime(text: string, refusal?: string): number {
   const unix = /^(\d{1,14})(?:\.(\d+))?$/.exec(text.trim());
   if (unix !== null) {
     const whole = Number(unix[1]);
@@ -25,7 +31,8 @@ export function parseTime(text: string): number {
   // Date.parse turns February 30 into a day in March.
   if (Number.isNaN(clockMs) || !timeText(clockMs).startsWith(clock)) {
     throw new UsageError(
-      `--until ${text} is no time. Write it as 2026-03-01T12:00:05Z, or in Unix seconds or milliseconds`,
+      refusal ??
+        `--until ${text} is no time. Write it as 2026-03-01T12:00:05Z, or in Unix seconds or milliseconds`,
     );
   }
   const timeMs = zone === undefined ? localTime(clockMs, text) : clockMs - offsetMsOf(zone);

@@ -40,6 +40,7 @@ export async function main(args: readonly string[]): Promise<void> {
     return;
   }
   const output = options.isJson ? new JsonOutput(stdout) : new TextOutput(stdout, stderr);
+  if (options.assumption !== null) output.note(options.assumption);
   process.exitCode = await rewind(options, output).catch((error: unknown) => report(error, output));
 }
 

@@ -14,8 +14,8 @@ import type { Extension } from '@slotmesh/extension';
 import { Config } from '@slotmesh/node';
 import type { RewindCommand } from '@slotmesh/operator/internal';
 import { DirectiveError } from '@slotmesh/server';
-import { parseTime } from '../aof/time.ts';
 import { UsageError } from '../errors.ts';
+import { parseUntil } from './until.ts';
 
 export const USAGE: string = `Usage: slotmesh rewind ADDRESS [--until TIME [--match PATTERN] [--missing-only] | --continue | --abort]
 
@@ -27,7 +27,9 @@ Example:
   slotmesh rewind 127.0.0.1:7000 --until 10m --match 'user:*' --missing-only
 
 Options:
-  --until TIME           2027-03-01T12:00:05Z, Unix seconds or milliseconds, or how long ago: 90s, 10m, 2h, 1d
+  --until TIME           2027-03-01T12:00:05Z, Unix seconds or milliseconds, or how long ago: 90s, 10m, 1h30m, 1d.
+                         Also 12:00, a time of a node's log, or the name of a backup. Without a zone it is local.
+                         After a jump of a clock, rewind lists positions: give one as TIME@POSITION
   --match PATTERN        only these keys, while clients work
   --missing-only         only keys that do not exist now, while clients work
   --continue             finishes a whole rewind that was interrupted
@@ -48,16 +50,12 @@ const FLAGS = {
   ...{ 'dry-run': SWITCH, yes: SWITCH, json: SWITCH, help: SWITCH },
   loadmodule: TEXTS,
 } as const;
-const UNIT_MS: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
 const PATTERN_LENGTH_MAX = 4096;
 
 export interface RewindOptions {
   readonly command: RewindCommand;
+  /** What was assumed about the zone or the day of `--until`. */
+  readonly assumption: string | null;
   readonly addresses: readonly Address[];
   readonly credentials: ReturnType<typeof credentialsOf>;
   readonly tls: TlsClient | undefined;
@@ -97,8 +95,10 @@ export function parseOptions(
   if (match === '' || (match?.length ?? 0) > PATTERN_LENGTH_MAX)
     throw new UsageError(`--match must have 1 to ${PATTERN_LENGTH_MAX} characters`);
   const goal = values.continue ? 'continue' : values.abort ? 'abort' : 'list';
+  const time = until === undefined ? null : parseUntil(until, Date.now());
   return {
-    command: { until: until === undefined ? goal : timeOf(until), match, missingOnly },
+    assumption: time?.assumption ?? null,
+    command: { until: time?.until ?? goal, match, missingOnly },
     addresses,
     credentials: credentialsOf(login),
     tls: createTlsClient(tls, addresses),
@@ -107,14 +107,6 @@ export function parseOptions(
     isConfirmed: values.yes ?? false,
     isJson: values.json ?? false,
   };
-}
-
-function timeOf(text: string): RewindCommand['until'] {
-  const [, count, unit] = /^(\d{1,5}(?:\.\d+)?)([smhd])(?: ago)?$/.exec(text.trim()) ?? [];
-  if (count !== undefined) return { agoMs: Math.round(Number(count) * UNIT_MS[unit]) };
-  if (/^\d{1,8}$/.test(text.trim()))
-    throw new UsageError(`--until ${text} lacks a unit, as in 90s or 10m`);
-  return { atMs: parseTime(text) };
 }
 
 /** Each is what follows `loadmodule` in a node's configuration. */

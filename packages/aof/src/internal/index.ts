@@ -1,5 +1,6 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { crc32 } from '../crc32.ts';
 export { reportOn } from '../folder/file-report.ts';
 export { type Generation, generationsOf, Timeline } from '../folder/timeline.ts';
 export { LastChanges } from '../last-changes.ts';

@@ -67,6 +67,8 @@ export interface ClockPort {
   monotonicUs(): number;
   /** The same clock, for the time at which a command begins. May be the end of the command before it, if that was timed. */
   startUs(): number;
+  /** `wallMs` minus a monotonic clock. It changes when the wall clock is set. @internal */
+  offsetMs?(): number;
 }
 
 /** Whether clients must log in, and whether a password is right. */

@@ -55,5 +55,6 @@ export type {
 } from '../import/ports.ts';
 export { StopSignal, type Task } from '../import/tasks.ts';
 export { ValueDigest } from '../import/value-digest.ts';
+export { isPosition } from '../rewind/point.ts';
 export type { LoggedData, RewindCommand, RewindHost, Scratch } from '../rewind/ports.ts';
 export { Rewind, type RewindPlan, type RewindResult } from '../rewind/rewind.ts';

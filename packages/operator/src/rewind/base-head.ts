@@ -4,6 +4,7 @@ import { BASE_FIELDS, beginsWithRdb } from '@slotmesh/aof';
 import { TIME_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { RdbError, RdbReader, SKIP_COLLECTIONS } from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
+import { parseImportRecord } from '@slotmesh/slot-migration/internal';
 
 /** A shard with every slot in a range of its own has shorter fields. */
 export const HEAD_BYTES: number = 256 * 1024;
@@ -15,6 +16,11 @@ export interface BaseHead {
   /** The last note of the time, and the record of an import. Empty if it has none. */
   readonly note: string;
   readonly importRecord: string;
+}
+
+/** Whether the data are those of an import or a rewind that had not finished. */
+export function isAmidImport({ importRecord }: BaseHead): boolean {
+  return importRecord !== '' && parseImportRecord(importRecord)?.state !== 'done';
 }
 
 /** Null for a base of commands. */

@@ -1,7 +1,7 @@
 // The append-only files of one node, as they were when they were listed. Each is downloaded when it is first needed.
 
-import type { AofFile, AofFiles, Manifest } from '@slotmesh/aof';
-import { type Generation, generationsOf } from '@slotmesh/aof/internal';
+import type { AofFile, AofFiles, FileReport, Manifest } from '@slotmesh/aof';
+import { type Generation, generationsOf, reportOn } from '@slotmesh/aof/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { CopyPosition } from '@slotmesh/replication/internal';
 import { ReplyError } from '@slotmesh/resp';
@@ -12,6 +12,7 @@ import type { Job } from '../import/job.ts';
 import { megabytes } from '../import/preflight.ts';
 import { nameOf } from '../import/servers.ts';
 import type { Task } from '../import/tasks.ts';
+import { type BaseHead, HEAD_BYTES, readBaseHead } from './base-head.ts';
 import type { Scratch } from './ports.ts';
 
 /** The reply to CLUSTER HISTORY LIST. */
@@ -54,6 +55,8 @@ export class NodeFiles implements AofFiles {
   readonly #job: Job;
   readonly #scratch: Scratch;
   readonly #prefix: string;
+  readonly #heads = new Map<AofFile, BaseHead | null>();
+  readonly #reports = new Map<AofFile, FileReport>();
 
   constructor({ job, scratch, server, listing, slots, present }: NodeFilesParts) {
     this.present = present;
@@ -101,6 +104,29 @@ export class NodeFiles implements AofFiles {
         phase: 'reading',
       });
     }
+  }
+
+  /** The head of a generation's base. Null if the base is missing, or consists of commands. */
+  *headOf(generation: number): Task<BaseHead | null> {
+    const { base } = this.generations[generation];
+    const sizeBytes = base && this.sizeOf(base.name);
+    if (base === null || sizeBytes === null) return null;
+    if (!this.#heads.has(base)) {
+      yield* this.fetch(base, HEAD_BYTES);
+      this.#heads.set(base, readBaseHead(this.read(base.name, 0, Math.min(HEAD_BYTES, sizeBytes))));
+      this.forget(base);
+    }
+    return this.#heads.get(base) ?? null;
+  }
+
+  /** Gets a whole file of a generation, and checks it once. */
+  *fetchChecked(file: AofFile, generation: number): Task<FileReport> {
+    const { base, incrementals } = this.generations[generation];
+    yield* this.fetch(file);
+    const role = { isBase: file === base, isHistory: false, isLast: file === incrementals.at(-1) };
+    const report = this.#reports.get(file) ?? reportOn({ ...file, ...role }, this);
+    this.#reports.set(file, report);
+    return report;
   }
 
   /** Frees the room of a download. */

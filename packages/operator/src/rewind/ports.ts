@@ -2,6 +2,7 @@
 
 import type { AofFiles } from '@slotmesh/aof';
 import type { ImportHost } from '../import/ports.ts';
+import type { Point } from './point.ts';
 
 /** Files that exist until the tool ends. */
 export interface Scratch extends AofFiles {
@@ -30,13 +31,8 @@ export interface RewindHost extends ImportHost {
 
 /** What the operator has asked for. */
 export interface RewindCommand {
-  /** A Unix time, or a time before the present by the cluster's clocks. `continue` and `abort` concern an unfinished rewind. */
-  readonly until:
-    | { readonly atMs: number }
-    | { readonly agoMs: number }
-    | 'list'
-    | 'continue'
-    | 'abort';
+  /** A point, or a time before the present by the cluster's clocks. `continue` and `abort` concern an unfinished rewind. */
+  readonly until: Point | { readonly agoMs: number } | 'list' | 'continue' | 'abort';
   /** A glob pattern. With it or with `missingOnly`, clients keep working. */
   readonly match?: string | undefined;
   readonly missingOnly?: boolean | undefined;

@@ -1,73 +1,107 @@
-// The histories of all nodes together. The cluster reaches a time if they have the data of each slot at that time, from one shard.
+// The histories of all nodes together: the data of each slot at a point, or the reason why there are none.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { parsePosition } from '@slotmesh/replication/internal';
-import { briefly } from '@slotmesh/slot-migration/internal';
+import { briefly, rewindOf } from '@slotmesh/slot-migration/internal';
 import { failureOf, refuse } from '../import/errors.ts';
 import type { Job } from '../import/job.ts';
 import { serverOf } from '../import/servers.ts';
 import type { Shard } from '../import/target.ts';
 import type { Task } from '../import/tasks.ts';
-import { type Found, findTime, visitHistory } from './history.ts';
+import { share } from './claims.ts';
+import { dataOf, type Found } from './history.ts';
 import { listFiles, NodeFiles } from './node-files.ts';
+import { type Overview, overviewOf, timesText } from './overview.ts';
+import { pointText } from './point.ts';
 import type { Scratch } from './ports.ts';
-import type { HistoryEvent, State } from './states.ts';
-import { timeText } from './time-text.ts';
+import { type Answer, type Goal, type Query, search } from './search.ts';
 
-type Claim = Pick<State, 'slots' | 'isGuess'>;
-type Span = Claim & { readonly fromMs: number; toMs: number };
+/** As in `check`. The clocks of the nodes are not read at one moment. */
+const CLOCK_GAP_MS_MAX = 10_000;
+const CHOICES_MAX = 20;
 
-/** A list of thousands would hide the times. */
-const EVENTS_MAX = 100;
-const SAME_EVENT_MS = 5000;
+/** What is known of the present shard of a node. */
+interface ShardFacts extends Pick<Query, 'aheadOfMostMs' | 'aheadOfStartMs'> {
+  readonly slots: SlotSet;
+}
 
-/** The slots that each claim gives, and those that none has. Null if two shards claim a slot, as they do while it moves. */
-function share<T extends Claim>(claims: readonly T[]): { parts: T[]; missing: SlotSet } | null {
-  const parts: T[] = [];
-  let missing = SlotSet.ALL;
-  for (const claim of [...claims].sort((a, b) => Number(a.isGuess) - Number(b.isGuess))) {
-    const slots = claim.slots.intersection(missing);
-    const isCopy = parts.some((part) => part.slots.equals(claim.slots));
-    if (!claim.isGuess && !isCopy && slots.count < claim.slots.count) return null;
-    if (slots.count > 0) parts.push({ ...claim, slots });
-    missing = missing.difference(slots);
-  }
-  return { parts, missing };
+type Ambiguity = Extract<Answer, { kind: 'ambiguous' }>;
+
+const NO_SHARD: ShardFacts = { slots: SlotSet.EMPTY, aheadOfMostMs: 0, aheadOfStartMs: 0 };
+
+const slotsOf = (list: readonly { readonly slots: SlotSet }[]): SlotSet =>
+  list.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
+const concerned = ({ choices }: Ambiguity): SlotSet => slotsOf(choices.map(({ state }) => state));
+
+/** `clocks` has the time of each node that answers, by its id. */
+function factsOf(
+  shard: Shard,
+  shards: readonly Shard[],
+  clocks: ReadonlyMap<string | undefined, number>,
+): ShardFacts {
+  const own = clocks.get(shard.node);
+  if (own === undefined) return { ...NO_SHARD, slots: shard.slots };
+  const isFar = (timeMs: number): boolean => Math.abs(own - timeMs) > CLOCK_GAP_MS_MAX;
+  const far = [...clocks.values()].filter(isFar).sort((a, b) => a - b);
+  const startMs = Math.min(...shards.map(({ node }) => clocks.get(node) ?? own));
+  return {
+    slots: shard.slots,
+    aheadOfMostMs: 2 * far.length < clocks.size ? 0 : own - far[far.length >> 1],
+    aheadOfStartMs: isFar(startMs) ? own - startMs : 0,
+  };
 }
 
 export class Reach {
   /** The primaries come first. */
   readonly nodes: readonly NodeFiles[];
-  /** The present slots of the shard of each node. */
-  readonly #shardSlots: ReadonlyMap<NodeFiles, SlotSet>;
+  readonly #facts: ReadonlyMap<NodeFiles, ShardFacts>;
+  readonly #job: Job;
+  readonly #running: Query['running'];
 
-  private constructor(shardSlots: ReadonlyMap<NodeFiles, SlotSet>) {
-    this.nodes = [...shardSlots.keys()];
-    this.#shardSlots = shardSlots;
+  private constructor(
+    job: Job,
+    facts: ReadonlyMap<NodeFiles, ShardFacts>,
+    running: Query['running'],
+  ) {
+    this.nodes = [...facts.keys()];
+    this.#job = job;
+    this.#facts = facts;
+    this.#running = running;
   }
 
   /** Lists the files of all nodes that answer. @throws Disruption, ImportError */
   static *open(job: Job, scratch: Scratch, shards: readonly Shard[]): Task<Reach> {
-    const found = new Map<NodeFiles, SlotSet>();
+    const found = new Map<NodeFiles, ShardFacts>();
     const present = shards.flatMap(({ info }) => parsePosition(info.get('copy_position')) ?? []);
+    const nodes = yield* job.target.nodes();
+    const clocks = new Map<string | undefined, number>();
+    for (const { id, report } of nodes) {
+      const timeMs = Math.floor(Number(report?.info.get('server_time_usec')) / 1000);
+      if (timeMs > 0) clocks.set(id, timeMs);
+    }
     for (const server of shards) {
       const listing = yield* listFiles(job, server);
       found.set(
         new NodeFiles({ job, scratch, server, listing, slots: server.slots, present }),
-        server.slots,
+        factsOf(server, shards, clocks),
       );
     }
-    for (const node of yield* job.target.nodes()) {
+    for (const node of nodes) {
       if (node.report === null || shards.some((shard) => shard.node === node.id)) continue;
       const server = serverOf(node);
-      const slots = shards.find((shard) => shard.node === node.primary)?.slots ?? SlotSet.EMPTY;
+      const shard = shards.find((one) => one.node === node.primary);
+      const facts = shard === undefined ? NO_SHARD : factsOf(shard, shards, clocks);
       const add = function* (): Task<void> {
         const listing = yield* listFiles(job, server);
-        found.set(new NodeFiles({ job, scratch, server, listing, slots: null, present }), slots);
+        found.set(new NodeFiles({ job, scratch, server, listing, slots: null, present }), facts);
       };
       yield* failureOf(add());
     }
-    return new Reach(found);
+    const id = shards.find(({ isImporting }) => isImporting)?.record?.id;
+    const undoTimes = shards.map(({ record }) =>
+      record?.id === id ? (rewindOf(record)?.undoMs ?? 0) : 0,
+    );
+    return new Reach(job, found, id === undefined ? null : { id, undoMs: Math.max(...undoTimes) });
   }
 
   /** The earliest of the primaries' clocks. */
@@ -79,113 +113,123 @@ export class Reach {
     return this.nodes.filter(({ slots }) => slots !== null);
   }
 
-  /** The data of each slot at that time. @throws ImportError, which names the times that can be reached */
-  *find(timeMs: number): Task<Found[]> {
-    const claims: Found[] = [];
-    const ask = function* (files: NodeFiles): Task<void> {
-      const found = yield* findTime(files, timeMs);
-      if (found === null) files.forgetAll();
-      else claims.push(found);
-    };
+  /** The data of each slot at that point. @throws ImportError, which names the times or the positions that can be reached */
+  *find(goal: Goal): Task<Found[]> {
+    const findings = new Findings(goal);
+    const ask = (files: NodeFiles): Task<void> =>
+      findings.ask(files, {
+        ...goal,
+        ...(this.#facts.get(files) ?? NO_SHARD),
+        running: this.#running,
+      });
     for (const files of this.#primaries) yield* ask(files);
     const others = this.nodes.filter(({ slots }) => slots === null);
-    for (let shared = share(claims); shared !== null; shared = share(claims)) {
-      const { parts, missing } = shared;
-      if (missing.count === 0) return parts;
+    for (;;) {
+      const { unknownNames, shared, ambiguities } = findings;
+      const missing = shared?.missing ?? SlotSet.EMPTY;
+      if (unknownNames.length === 0) {
+        // Another node may have a time that this one has seen only skipped.
+        if (
+          ambiguities.some(({ isShown }) => isShown || missing.count === 0 || others.length === 0)
+        )
+          refuseAmbiguous(this.#job, goal, ambiguities);
+        if (shared === null) return yield* this.#refuse(goal, 'slots were moving then');
+        if (missing.count === 0) return shared.parts;
+      }
       if (others.length === 0) {
+        if (unknownNames.length > 0) {
+          const what = `position ${unknownNames[0]}, or another position names its shard too`;
+          return yield* this.#refuse(goal, `no node has ${what}`);
+        }
         const what =
           missing.count === SLOT_COUNT ? 'the data' : `the data of slots ${briefly(missing)}`;
-        return yield* this.#refuse(timeMs, `no node has ${what} of that time`);
+        return yield* this.#refuse(goal, `no node has ${what} of that time`);
       }
-      const likely = others.findIndex((one) => this.#shardSlots.get(one)?.intersects(missing));
+      const likely = others.findIndex((one) => this.#facts.get(one)?.slots.intersects(missing));
       yield* ask(others.splice(Math.max(0, likely), 1)[0]);
     }
-    return yield* this.#refuse(timeMs, 'slots were moving then');
   }
 
-  *#refuse(timeMs: number, cause: string): Task<never> {
+  *#refuse(goal: Goal, cause: string): Task<never> {
     const { times } = yield* this.list();
     return refuse(
-      `${timeText(timeMs)} cannot be reached: ${cause}. Nothing was changed. ${timesText(times)}`,
+      `${pointText(goal)} cannot be reached: ${cause}. Nothing was changed. ${timesText(times)}`,
     );
   }
 
-  *list(): Task<{
-    times: [fromMs: number, toMs: number][];
-    events: HistoryEvent[];
-    omitted: number;
-  }> {
-    const spans: Span[] = [];
-    const events = new Map<string, HistoryEvent>();
-    const visit = function* (files: NodeFiles): Task<void> {
-      let last: Span | undefined;
-      yield* visitHistory(files, {
-        state({ fromMs, toMs, slots, isGuess }) {
-          const isAlike =
-            last?.isGuess === isGuess && (last.slots === slots || last.slots.equals(slots));
-          if (last !== undefined && isAlike && fromMs >= last.fromMs && fromMs <= last.toMs)
-            last.toMs = Math.max(last.toMs, toMs);
-          else {
-            last = { fromMs, toMs, slots, isGuess };
-            spans.push(last);
-          }
-        },
-        event: (event) => events.set(`${event.atMs} ${event.what} ${event.slots}`, event),
-      });
-    };
-    for (const files of this.#primaries) yield* visit(files);
-    for (const files of this.nodes.filter(({ slots }) => slots === null)) {
-      // Its files are a copy of the primary's, unless they begin before the primaries' last gap.
-      const oldest =
-        files.entryOf(files.generations.at(0)?.base?.name ?? '')?.modifiedMs ??
-        Number.POSITIVE_INFINITY;
-      const times = timesOf(spans);
-      if (times.length !== 1 || oldest < times[0][0] - 1000) yield* visit(files);
-    }
-    const sorted = joined([...events.values()]);
-    return {
-      times: timesOf(spans),
-      events: sorted.slice(-EVENTS_MAX),
-      omitted: Math.max(0, sorted.length - EVENTS_MAX),
-    };
+  list(): Task<Overview> {
+    const clocksDiffer = [...this.#facts.values()].some(
+      (one) => one.aheadOfMostMs !== 0 || one.aheadOfStartMs !== 0,
+    );
+    return overviewOf(this.nodes, clocksDiffer);
   }
 }
 
-/** One command for the whole cluster reaches each shard at another time. Only the first of them is before it everywhere. */
-function joined(events: HistoryEvent[]): HistoryEvent[] {
-  const list: HistoryEvent[] = [];
-  for (const event of events.sort((a, b) => a.atMs - b.atMs)) {
-    const i = list.findLastIndex(({ what }) => what === event.what);
-    const isSame =
-      i >= 0 &&
-      event.atMs - list[i].atMs <= SAME_EVENT_MS &&
-      !list[i].slots.intersects(event.slots);
-    if (isSame) list[i] = { ...list[i], slots: list[i].slots.union(event.slots) };
-    else list.push(event);
+/** The answers of the nodes that were asked so far. */
+class Findings {
+  unknownNames: readonly string[];
+  readonly #named: Found[] = [];
+  readonly #timed: Found[] = [];
+  readonly #ambiguities: Ambiguity[] = [];
+
+  constructor({ positions = [] }: Goal) {
+    this.unknownNames = positions;
   }
-  return list;
+
+  *ask(files: NodeFiles, query: Query): Task<void> {
+    const answer = yield* search(files, { ...query, positions: this.unknownNames });
+    if (answer.kind === 'named' && !answer.state.slots.intersects(slotsOf(this.#named))) {
+      const found = yield* dataOf(files, answer.state, answer.name);
+      if (found !== null) {
+        this.#named.push(found);
+        this.unknownNames = this.unknownNames.filter((name) => name !== answer.name);
+        return;
+      }
+    } else if (answer.kind === 'one') {
+      const { choice, needsName } = answer;
+      const found = yield* dataOf(files, choice.state, needsName ? choice.name : null);
+      if (found !== null) return void this.#timed.push(found);
+    } else if (answer.kind === 'ambiguous') this.#ambiguities.push(answer);
+    files.forgetAll();
+  }
+
+  /** A position replaces the time in its shard. Null if two shards claim a slot. */
+  get shared(): ReturnType<typeof share<Found>> {
+    const isNamed = ({ slots }: Found): boolean =>
+      this.#named.some((one) => one.slots.equals(slots));
+    return share([...this.#named, ...this.#timed.filter((one) => !isNamed(one))]);
+  }
+
+  /** One for each shard whose slots have no certain data. */
+  get ambiguities(): Ambiguity[] {
+    const named = slotsOf(this.#named);
+    let settled = named.union(slotsOf(this.#timed.filter(({ isGuess }) => !isGuess)));
+    return this.#ambiguities.filter((one) => {
+      const isOpen = concerned(one).difference(settled).count > 0;
+      if (isOpen) settled = settled.union(concerned(one));
+      return isOpen;
+    });
+  }
 }
 
-/** Both ends of each range belong to it. */
-function timesOf(spans: readonly Span[]): [fromMs: number, toMs: number][] {
-  const edges = [...new Set(spans.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort(
-    (a, b) => a - b,
+/** The notes say what each position is. */
+function refuseAmbiguous({ output }: Job, goal: Goal, ambiguities: readonly Ambiguity[]): never {
+  const lists = ambiguities.map((ambiguity) => {
+    const slots = concerned(ambiguity);
+    const where = slots.count === SLOT_COUNT ? '' : ` for slots ${briefly(slots)}`;
+    const texts = ambiguity.choices.slice(-CHOICES_MAX).map(({ name, reason }) => {
+      const text = pointText({ atMs: goal.atMs, positions: [...(goal.positions ?? []), name] });
+      output.note(`${text}${where}: ${reason}.`);
+      return text;
+    });
+    return `${texts.join(' or ')}${where}`;
+  });
+  const how =
+    lists.length > 1
+      ? 'one position for each shard, joined as TIME@POSITION@POSITION'
+      : 'a position';
+  return refuse(
+    `${pointText(goal)} is ambiguous, because a clock has jumped or is wrong. Nothing was changed. ` +
+      `Give --until ${how}, and compare them with --dry-run: ${lists.join(' and ')}`,
   );
-  const times: [number, number][] = [];
-  for (const [i, atMs] of edges.slice(0, -1).entries()) {
-    if (
-      share(spans.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs))?.missing.count !== 0
-    )
-      continue;
-    const last = times.at(-1);
-    if (last?.[1] === atMs - 1) last[1] = edges[i + 1] - 1;
-    else times.push([atMs, edges[i + 1] - 1]);
-  }
-  return times;
-}
-
-export function timesText(times: readonly (readonly [number, number])[]): string {
-  if (times.length === 0)
-    return 'No time can be reached: that needs appendonly yes, and slotmesh-aof-history-seconds or the preset store';
-  return `These times can be reached: ${times.map(([from, to]) => `${timeText(from)} to ${timeText(to)}`).join(', ')}`;
 }

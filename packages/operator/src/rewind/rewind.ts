@@ -8,10 +8,13 @@ import { type Job, newJob } from '../import/job.ts';
 import { nameOf } from '../import/servers.ts';
 import type { Shard } from '../import/target.ts';
 import { Scheduler, type StopSignal, type Task } from '../import/tasks.ts';
+import { timesText } from './overview.ts';
 import { rewindKeys } from './partial.ts';
 import { compare, type Difference, keysOf, type PastPart, replayPart, type Scope } from './past.ts';
+import { goalOf, type Point, pointOf, pointText } from './point.ts';
 import type { RewindCommand, RewindHost } from './ports.ts';
-import { Reach, timesText } from './reach.ts';
+import { Reach } from './reach.ts';
+import type { Goal } from './search.ts';
 import { timeText } from './time-text.ts';
 import {
   finishRewind,
@@ -94,12 +97,20 @@ export class Rewind {
     const reach = yield* open();
     this.#untilMs ??= 'atMs' in until ? until.atMs : reach.nowMs - until.agoMs;
     const untilMs = this.#untilMs;
-    const parts = yield* this.#past(reach, untilMs);
+    const goal = 'atMs' in until ? until : { atMs: untilMs, isRelative: true };
+    const parts = yield* this.#past(reach, goal);
+    const point = pointOf(
+      untilMs,
+      parts.map(({ source }) => source),
+    );
+    const { positions } = point;
     const scope = scopeOf(match, missingOnly);
     const difference = yield* compare(job, shards, parts, scope, this.#host.namesBytesMax);
     const { returning, changing, going, expired, counts } = difference;
-    const steps = [{ untilMs, returning, changing, going, expired }];
-    const lines = summaryOf(untilMs, match, difference);
+    const steps = [
+      { untilMs, ...(positions && { positions }), returning, changing, going, expired },
+    ];
+    const lines = summaryOf(point, match, difference);
     if (returning + changing + going === 0)
       return { lines: [...lines, 'Nothing to do.'], steps, start: null };
     if (isWhole) {
@@ -115,17 +126,17 @@ export class Rewind {
             job,
             parts,
             counts,
-            { untilMs, agoMs: 'agoMs' in until ? until.agoMs : 0 },
+            { untilMs, positions, agoMs: 'agoMs' in until ? until.agoMs : 0 },
             null,
           ),
-          untilMs,
+          point,
         ),
       };
     }
     const start = function* (signal: StopSignal): Task<RewindResult> {
       yield* rewindKeys(job, signal, parts, difference, missingOnly);
       return {
-        text: `The ${missingOnly ? 'missing' : 'matching'} keys have their data of ${timeText(untilMs)}`,
+        text: `The ${missingOnly ? 'missing' : 'matching'} keys have their data of ${pointText(point)}`,
         untilMs,
       };
     };
@@ -134,12 +145,12 @@ export class Rewind {
       lines,
       steps,
       start,
-      afterStop: `The same command with --until ${timeText(untilMs)} continues.`,
+      afterStop: `The same command with --until ${pointText(point)} continues.`,
     };
   }
 
-  *#past(reach: Reach, untilMs: number): Task<PastPart[]> {
-    const found = yield* reach.find(untilMs);
+  *#past(reach: Reach, goal: Goal): Task<PastPart[]> {
+    const found = yield* reach.find(goal);
     const numbers = (yield* this.#job.target.nodes()).map(({ report }) => report?.databases ?? 0);
     const databases = Math.max(DATABASES_MIN, ...numbers);
     return found.map((source) => {
@@ -158,8 +169,9 @@ export class Rewind {
   ): Task<RewindPlan> {
     const job = this.#job;
     const { until } = this.#command;
-    const wantedMs = typeof until === 'object' && 'atMs' in until ? until.atMs : begun.untilMs;
-    const subject = `the interrupted rewind to ${timeText(begun.untilMs)}`;
+    const wanted = typeof until === 'object' && 'atMs' in until ? until : goalOf(begun);
+    const isBegun = (point: Point): boolean => pointText(point) === pointText(goalOf(begun));
+    const subject = `the interrupted rewind to ${pointText(goalOf(begun))}`;
     if (typeof until === 'object' && 'agoMs' in until && until.agoMs !== begun.agoMs) {
       refuse(`${subject} is under way: ${WAYS_ON}. To go to another time, give its date`);
     }
@@ -173,7 +185,7 @@ export class Rewind {
       },
     });
     if (begun.state === 'done') {
-      if (until === 'abort' || wantedMs !== begun.untilMs) {
+      if (until === 'abort' || !isBegun(wanted)) {
         refuse(
           `a shard serves the data of ${subject} already. Finish it with --continue; --until ${timeText(begun.undoMs)} undoes it then`,
         );
@@ -181,7 +193,7 @@ export class Rewind {
       return only(
         `Finish ${subject}.`,
         () => finishRewind(job, begun.id, begun.partCount),
-        resultOf(begun.untilMs, begun.undoMs),
+        resultOf(goalOf(begun), begun.undoMs),
       );
     }
     if (until === 'abort' && begun.state === 'fenced') {
@@ -189,38 +201,45 @@ export class Rewind {
         text: 'The cluster serves its former data',
       });
     }
-    const untilMs = until === 'abort' ? begun.undoMs : wantedMs;
-    const parts = yield* this.#past(yield* open(), untilMs);
+    const point: Point = until === 'abort' ? { atMs: begun.undoMs } : wanted;
+    const { atMs: untilMs, positions } = point;
+    const parts = yield* this.#past(yield* open(), point);
     const counts = new Uint32Array(SLOT_COUNT);
     let keys = 0;
     for (const part of parts) for (const batch of keysOf(part, counts)) keys += batch.length;
-    const isSame = untilMs === begun.untilMs;
+    const isSame = isBegun(point);
     if (!isSame && until !== 'abort') yield* requireRoom(job, shards, parts, counts);
     const verb = isSame ? 'Continue' : until === 'abort' ? 'Undo' : 'Replace';
-    const line = `${verb} ${subject}: the cluster gets the ${count(keys, 'key')} of ${timeText(untilMs)}.`;
+    const line = `${verb} ${subject}: the cluster gets the ${count(keys, 'key')} of ${pointText(point)}.`;
     return {
       lines: [line],
       steps: [{ untilMs, keys }],
       ...whole(
-        new WholeRewind(job, parts, counts, { untilMs, agoMs: isSame ? begun.agoMs : 0 }, begun),
-        untilMs,
+        new WholeRewind(
+          job,
+          parts,
+          counts,
+          { untilMs, positions, agoMs: isSame ? begun.agoMs : 0 },
+          begun,
+        ),
+        point,
       ),
     };
   }
 }
 
-function whole(rewind: WholeRewind, untilMs: number): Pick<RewindPlan, 'start' | 'afterStop'> {
+function whole(rewind: WholeRewind, point: Point): Pick<RewindPlan, 'start' | 'afterStop'> {
   return {
     afterStop: AFTER_WHOLE,
     *start(signal) {
-      return resultOf(untilMs, yield* rewind.run(signal));
+      return resultOf(point, yield* rewind.run(signal));
     },
   };
 }
 
-function resultOf(untilMs: number, undoMs: number): RewindResult {
-  const text = `The cluster serves the data of ${timeText(untilMs)}. To undo that, rewind with --until ${timeText(undoMs)}`;
-  return { text, untilMs, undoMs };
+function resultOf(point: Point, undoMs: number): RewindResult {
+  const text = `The cluster serves the data of ${pointText(point)}. To undo that, rewind with --until ${timeText(undoMs)}`;
+  return { text, untilMs: point.atMs, undoMs };
 }
 
 /** A replica may have to continue. @throws ImportError */
@@ -244,13 +263,13 @@ function scopeOf(text: string | undefined, missingOnly: boolean): Scope {
 }
 
 function summaryOf(
-  untilMs: number,
+  point: Point,
   match: string | undefined,
   { returning, changing, going, expired }: Difference,
 ): string[] {
   const scope = match === undefined ? '' : ` for the keys that match ${JSON.stringify(match)}`;
   return [
-    `Going back to ${timeText(untilMs)}${scope}: ${count(returning, 'key')} would return, ${changing} change and ${going} go.`,
+    `Going back to ${pointText(point)}${scope}: ${count(returning, 'key')} would return, ${changing} change and ${going} go.`,
     ...(expired > 0
       ? [`${count(expired, 'key')} of that time expired since, and will not return.`]
       : []),
@@ -263,14 +282,16 @@ function* list(reach: Reach, begun: Unfinished | null): Task<RewindPlan> {
   const lines = [
     ...times.map(([from, to]) => `It can reach ${timeText(from)} to ${timeText(to)}.`),
     ...(omitted > 0 ? [`${count(omitted, 'earlier event')} not shown.`] : []),
-    ...events.map(({ atMs, what, slots }) => {
+    ...events.map(({ what, slots, ...point }) => {
       const where = slots.count === SLOT_COUNT ? '' : ` in slots ${briefly(slots)}`;
-      return `${timeText(atMs)}  ${what}${where}`;
+      return `${pointText(point)}  ${what}${where}`;
     }),
     ...(events.length > 0
       ? ['With --until and one of these times, the data are those just before the event.']
       : []),
-    ...(begun === null ? [] : [`A rewind to ${timeText(begun.untilMs)} is under way: ${WAYS_ON}.`]),
+    ...(begun === null
+      ? []
+      : [`A rewind to ${pointText(goalOf(begun))} is under way: ${WAYS_ON}.`]),
   ];
   const steps = [...times.map(([fromMs, toMs]) => ({ fromMs, toMs })), ...events];
   return { lines, steps, start: null };

@@ -24,6 +24,7 @@ import { importCommand, type Shard } from '../import/target.ts';
 import { given, type StopSignal, sleep, type Task } from '../import/tasks.ts';
 import { listFiles } from './node-files.ts';
 import type { PastPart } from './past.ts';
+import { goalOf, pointText } from './point.ts';
 
 /** A rewind that has begun at some shard. */
 export interface Unfinished extends RewindSource {
@@ -136,15 +137,16 @@ export class WholeRewind {
     job: Job,
     parts: readonly PastPart[],
     counts: Uint32Array,
-    { untilMs, agoMs }: Pick<RewindSource, 'untilMs' | 'agoMs'>,
+    goal: Pick<RewindSource, 'untilMs' | 'agoMs' | 'positions'>,
     begun: Unfinished | null,
   ) {
     this.#job = job;
     this.#parts = parts;
     this.#counts = counts;
     this.#id = begun?.id ?? job.uniqueId();
-    const revision = begun === null ? 0 : begun.revision + Number(begun.untilMs !== untilMs);
-    this.#source = { untilMs, undoMs: begun?.undoMs ?? 0, revision, agoMs };
+    const source = { ...goal, undoMs: begun?.undoMs ?? 0, revision: begun?.revision ?? 0 };
+    const isNewGoal = begun !== null && pointText(goalOf(begun)) !== pointText(goalOf(source));
+    this.#source = { ...source, revision: source.revision + Number(isNewGoal) };
   }
 
   /** Returns the time that undoes it. */

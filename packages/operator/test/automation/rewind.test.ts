@@ -462,7 +462,7 @@ describe('the history', () => {
     expect(fileNames(site)).toHaveLength(8);
     expect(field(site, 'aof_history_seconds')).toBeGreaterThan(14);
     expect(serverOf(site, 0).metrics()).toContain('slotmesh_aof_history_seconds');
-    site.servers.moveClocks(86_400_000);
+    site.servers.leap(86_400_000);
     site.servers.advance(2000);
     expect(fileNames(site)).toHaveLength(2);
   });

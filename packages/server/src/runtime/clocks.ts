@@ -142,6 +142,10 @@ export class Clocks implements ClockPort {
     return this.#batchWallMs;
   }
 
+  offsetMs(): number {
+    return this.wallMs() - this.clusterMs();
+  }
+
   /** The host's wall clock has milliseconds only. The monotonic clock gives the rest, and follows when the wall clock is set. */
   wallUs(): number {
     const wallMs = this.#time.wallMs();

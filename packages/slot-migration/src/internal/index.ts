@@ -36,11 +36,15 @@ export {
   parseImportRecord,
 } from '../import/record.ts';
 export {
+  CLOCK_JUMP_MS_MIN,
   formatNoteSlots,
   formatRewindSource,
+  NOTE_MARKS,
+  POSITION_TAG_DIGITS,
   parseNoteSlots,
   type RewindSource,
   rewindOf,
+  timeOfMark,
 } from '../import/rewind-words.ts';
 export { indexChangeOf } from '../import/search-commands.ts';
 export { entryIn, isReached, ownEntryOf } from '../plan/cluster-view.ts';

@@ -1,10 +1,16 @@
 // Hot path (per unit) in a cluster that keeps a history. The primary writes the time into its stream, before the first write of each
-// millisecond. So all copies of a shard have the same times, however late they got the writes. docs/internals/rewind.md has the format.
+// millisecond. So all copies of a shard have the same times, however late they got the writes. It also notes each jump of its
+// clock, which nobody could tell from a pause between writes afterwards. docs/internals/rewind.md has the format.
 
 import { TIME_NOTE_HEAD } from '@slotmesh/command-table/internal';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
-import { formatNoteSlots } from '@slotmesh/slot-migration/internal';
+import {
+  CLOCK_JUMP_MS_MIN,
+  formatNoteSlots,
+  NOTE_MARKS,
+  timeOfMark,
+} from '@slotmesh/slot-migration/internal';
 import { latin1Of } from '../../bytes/bytes.ts';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { Ports } from '../../ports/ports.ts';
@@ -18,10 +24,13 @@ interface StreamTimeServer {
 export class StreamTime {
   readonly #server: StreamTimeServer;
   readonly #note = new CommandBuffer();
-  /** The words of the last note, and the slots of the last one that had them. Empty before the first. */
-  #time = '';
-  #slotsText = '';
+  /** The time of the last note, and the slots of the last one that had them. Empty before the first. */
   #timeMs = 0;
+  #slotsText = '';
+  /** The time of the first note since which the clock has not jumped. Two snapshots that agree on it have no jump between them. */
+  #steadySinceMs: number | null = null;
+  /** The wall clock minus the monotonic one, when this process has compared them last. */
+  #offsetMs = 0;
   /** The slots of the last note if this process has written it, and no write has lacked a note since. */
   #ownSlots: SlotSet | null = null;
 
@@ -31,21 +40,43 @@ export class StreamTime {
 
   /** For a snapshot, so that the copy knows the time of its last write. Empty if that is unknown. */
   get text(): string {
-    return this.#slotsText === '' ? '' : `${this.#time} ${this.#slotsText}`;
+    if (this.#slotsText === '') return '';
+    return `${this.#timeMs} ${this.#slotsText} ${NOTE_MARKS.steadySince}${this.#steadySinceMs}`;
   }
 
   /** Takes the text of a snapshot. */
   set(text: string): void {
-    [this.#time = '', this.#slotsText = ''] = text.split(' ');
+    this.#steadySinceMs = null;
+    this.#slotsText = '';
     this.#ownSlots = null;
+    if (text !== '') this.#take(text.split(' '));
   }
 
   /** Takes a note of the primary or of a file. */
   read(note: Arguments): void {
-    const [, time, slots = this.#slotsText] = latin1Of(note, 1).split(' ');
-    this.#time = time;
+    this.#take(latin1Of(note, 1).split(' ').slice(1));
+  }
+
+  #take([time, slots = this.#slotsText, mark]: readonly string[]): void {
+    this.#advance(Number(time), timeOfMark(mark, NOTE_MARKS.jumpedFrom) !== null);
+    this.#steadySinceMs = timeOfMark(mark, NOTE_MARKS.steadySince) ?? this.#steadySinceMs;
     this.#slotsText = slots;
     this.#ownSlots = null;
+  }
+
+  #advance(timeMs: number, hasJumped: boolean): void {
+    if (hasJumped || timeMs < this.#timeMs || this.#steadySinceMs === null)
+      this.#steadySinceMs = timeMs;
+    this.#timeMs = timeMs;
+  }
+
+  /** How far the wall clock has jumped since the last comparison. 0 for drift. */
+  #jumpMs(): number {
+    const offsetMs = this.#server.ports.clock.offsetMs?.() ?? 0;
+    const jumpMs = Math.round(offsetMs - this.#offsetMs);
+    if (this.#ownSlots !== null && Math.abs(jumpMs) >= CLOCK_JUMP_MS_MIN) return jumpMs;
+    this.#offsetMs = offsetMs;
+    return 0;
   }
 
   /** The note that has to precede a write now, or null. It is valid until the next call. */
@@ -59,21 +90,26 @@ export class StreamTime {
     const own = this.#ownSlots;
     if (nowMs === this.#timeMs && own !== null) return null;
     const slots = this.#wholeSlots();
-    this.#timeMs = nowMs;
-    this.#time = String(nowMs);
+    const jumpMs = this.#jumpMs();
+    this.#offsetMs += jumpMs;
+    this.#advance(nowMs, jumpMs !== 0);
     this.#ownSlots = slots;
-    if (own !== null && (own === slots || own.equals(slots))) return this.#echo(this.#time);
+    if (own !== null && jumpMs === 0 && (own === slots || own.equals(slots)))
+      return this.#echo(String(nowMs));
     this.#slotsText = formatNoteSlots(slots);
-    return this.#echo(own === null ? `${this.text} new` : this.text);
+    const words = `${nowMs} ${this.#slotsText}`;
+    if (jumpMs !== 0) return this.#echo(`${words} ${NOTE_MARKS.jumpedFrom}${nowMs - jumpMs}`);
+    return this.#echo(own === null ? `${words} ${NOTE_MARKS.newPrimary}` : words);
   }
 
-  /** A shard without writes has to note a change of its slots too. One that has never had a write stays blank. */
+  /** A shard without writes has to note a change of its slots, and a jump of its clock, too. One that has never had a write stays blank. */
   dueWhileIdle(): Arguments | null {
     const { ports, settings, availability } = this.#server;
     if (!settings.keepsHistory || availability.isReplica || this.#slotsText === '') return null;
     const slots = this.#wholeSlots();
-    if (slots === this.#ownSlots || slots.count === 0 || formatNoteSlots(slots) === this.#slotsText)
-      return null;
+    const hasJumped = this.#jumpMs() !== 0;
+    const isNoted = slots === this.#ownSlots || formatNoteSlots(slots) === this.#slotsText;
+    if (slots.count === 0 || (isNoted && !hasJumped)) return null;
     return ports.cluster?.serves(slots.first, true) ? this.due() : null;
   }
 
