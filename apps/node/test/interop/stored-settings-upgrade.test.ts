@@ -47,7 +47,8 @@ function testUpgrade(): void {
       eventually(
         `all nodes have ${name} ${value}`,
         async () => {
-          for (const server of servers) expect(await server.call('CONFIG', 'GET', name)).toEqual([name, value]);
+          for (const server of servers)
+            expect(await server.call('CONFIG', 'GET', name)).toEqual([name, value]);
         },
         PATIENTLY,
       );
@@ -106,7 +107,9 @@ function testUpgrade(): void {
     await upgrade(0, 'second', '20');
     await expectPassword('third');
     await eventually('the log names the flag', async () =>
-      expect(servers[0].log()).toContain('Outdated in the flags or files of this node: user "shop".'),
+      expect(servers[0].log()).toContain(
+        'Outdated in the flags or files of this node: user "shop".',
+      ),
     );
     expect(servers[0].log()).not.toMatch(/>second/);
 

@@ -110,6 +110,14 @@ describe('a file with a password that was revoked while its node was down', () =
   });
 });
 
+it('a node with an empty folder and a clock from before the founding takes the password', () => {
+  const site = protectedStore(1, { requirepass: 'second' });
+  wipe(site, 1);
+  site.servers.nodes[1].moveClock(-DAY_MS);
+  restart(site, 1, { requirepass: 'first' });
+  expect(passwords(site)).toEqual(thrice('second'));
+});
+
 describe('a changed flag', () => {
   it('does not undo a command in the middle of a rolling restart, and `check` names it', () => {
     const site = protectedStore(1, { [SLOWLOG]: '10' });
@@ -133,6 +141,18 @@ describe('a changed flag', () => {
     expect([passwords(site), values(site, SLOWLOG)]).toEqual([thrice('second'), thrice('20')]);
     restart(site, node, { requirepass: 'first', [SLOWLOG]: '10' });
     expect([passwords(site), values(site, SLOWLOG)]).toEqual([thrice('first'), thrice('10')]);
+  });
+
+  it('brings no revoked password back with new rights', () => {
+    const site = protectedStore();
+    restartWithUsers(site, 0, 'user shop on >first +get');
+    site.call(0, 'ACL', 'SETUSER', 'shop', '+set');
+    site.call(0, 'ACL', 'SAVE');
+    site.call(0, 'ACL', 'SETUSER', 'shop', 'resetpass', '>second');
+    restart(site, 0);
+    restartWithUsers(site, 0, 'user shop on >first +get +set +del');
+    expect(passwords(site, 'shop')).toEqual(thrice('second'));
+    expect(serverOf(site, 2).config.users.get('shop')?.line).toContain('+del');
   });
 
   it('brings no user back that a command has deleted', () => {

@@ -68,6 +68,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
   readonly task = 'comparing users and functions';
   readonly messageTypes: readonly number[] = Object.values(MESSAGE_TYPES);
   isComparing = false;
+  isLatecomer = false;
   readonly settings: ClusterSettings;
   readonly #stored: StoredState;
   readonly #parts: DefinitionSyncParts;
@@ -112,6 +113,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     const { log, server } = this.#parts;
     const stored = this.#stored;
     stored.open();
+    this.isLatecomer = stored.isOn;
     if (stored.keepsHistoryAlone) this.#keepHistory();
     for (const kind of DEFINITION_KINDS) {
       const edits = kind === 'functions' ? undefined : stored.editsOf(kind);
@@ -227,11 +229,12 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     this.#parts.server.processor.readSettings();
   }
 
-  #beginStoring(): string | null {
+  #beginStoring(isLatecomer = false): string | null {
     const { log, server } = this.#parts;
     if (!server.security.isBusProtected) {
       return 'Storing users and settings needs a protected bus: set slotmesh-secret-file or tls-cluster';
     }
+    this.isLatecomer = isLatecomer;
     // A failed save is repeated, and until then the other nodes remind this one.
     this.#stored.setMark('stored');
     log.notice('The cluster stores its users, functions and settings');
@@ -251,6 +254,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
 
   endStoring(): void {
     this.#stored.setMark(null);
+    this.isLatecomer = false;
     for (const kind of this.#synced.keys()) if (!this.#isOn(kind)) this.#turnOff(kind);
     this.#stores.settings.applied.clear();
   }
@@ -339,7 +343,7 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
 
   receive(member: string, type: number, payload: Uint8Array): void {
     if (!this.#parts.server.security.isBusProtected) return;
-    if (type === MESSAGE_TYPES.settings && !this.#stored.isOn) this.#beginStoring();
+    if (type === MESSAGE_TYPES.settings && !this.#stored.isOn) this.#beginStoring(true);
     const kind = DEFINITION_KINDS.find((one) => MESSAGE_TYPES[one] === type);
     const synced = kind === undefined ? null : this.shared(kind);
     if (synced === null) return;

@@ -28,6 +28,8 @@ export type Edits = ReadonlyMap<string, (entry: Entry | undefined) => string | n
 const CONFIRM_MS_MAX = 1000;
 /** A definition that could not be loaded is tried again after this time. */
 const RETRY_MS = 10_000;
+/** The first adoption wins. That of a latecomer is dated a thousand years ahead, so that no wrong clock makes it the first. */
+const LATECOMER_MS: number = 2 ** 45;
 const LOGGED_NAMES_MAX = 10;
 
 export interface SyncedStore extends DefinitionStore {
@@ -41,6 +43,8 @@ export interface Membership {
   readonly isAlone: boolean;
   /** It has started, and has not compared its definitions yet. */
   readonly isComparing: boolean;
+  /** Its cluster stores its definitions, and that has not begun at this node during this run. */
+  readonly isLatecomer?: boolean;
   /** The ids of the other members. */
   members(): readonly string[];
   isReachable(member: string): boolean;
@@ -220,12 +224,17 @@ export class SyncedDefinitions implements SharedDefinitions {
 
   /** To be called when the node may have joined or left a cluster. */
   followMembership(): void {
-    const { host, membership } = this.#parts;
+    const { membership } = this.#parts;
     const { isAlone } = membership;
     if (isAlone === this.#wasAlone) return;
     this.#wasAlone = isAlone;
     if (isAlone) this.table.leave();
-    else this.table.join(Math.floor(host.time.wallMs()));
+    else this.table.join(this.#adoptionMs());
+  }
+
+  #adoptionMs(): number {
+    const { host, membership } = this.#parts;
+    return Math.floor(host.time.wallMs()) + (membership.isLatecomer ? LATECOMER_MS : 0);
   }
 
   /** Something other than the table may have changed the store, such as the stream of a primary. */
@@ -272,7 +281,7 @@ export class SyncedDefinitions implements SharedDefinitions {
 
   /** Gives entries to the definitions that have none. Returns the reason for each that cannot have one. */
   #adopt(own: ReadonlyMap<string, string>): Map<string, string> {
-    const { store, host, membership } = this.#parts;
+    const { store, membership } = this.#parts;
     const refusals = new Map<string, string>();
     const { revision } = this.table;
     for (const [name, text] of own) {
@@ -283,7 +292,7 @@ export class SyncedDefinitions implements SharedDefinitions {
       else refusals.set(name, `The limit is ${limit}`);
     }
     if (this.table.revision !== revision && !membership.isAlone)
-      this.table.join(Math.floor(host.time.wallMs()));
+      this.table.join(this.#adoptionMs());
     return refusals;
   }
 

@@ -54,6 +54,7 @@ export function judgeUser(
     return { text: saved.includes(flag) ? undefined : (flag ?? undefined), isOutdated: false };
   }
   const { text } = entry;
+  if (text === flag) return { text, isOutdated: false };
   const decidePart = (partOf: (user: string) => string | null, values: string[]): Decision => {
     const of = (user: string | null): string | null => (user === null ? null : partOf(user));
     // In doubt, a removed line still revokes its user.
