@@ -5,7 +5,8 @@ import type { ClusterTask } from '@slotmesh/slot-migration';
 import { type ClusterAccess, formatOf } from '@slotmesh/slot-migration/internal';
 import { kindOf } from '../admin/agreement.ts';
 import { type LiveNode, ownersOf } from '../admin/survey.ts';
-import { type KeyCommandOptions, KeyCommands } from './key-commands.ts';
+import { type CommandBatch, type KeyCommandOptions, KeyCommands } from './key-commands.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { writerOf } from './slot-writer.ts';
 
 /** A report may cost a round trip. An interruption costs at most the keys of this time. */
@@ -44,18 +45,21 @@ export function* sendKeys(
     yield* transfer.acknowledged(keysSent);
     reportAtMs = cluster.nowMs + REPORT_EVERY_MS;
   }
-  for (const chunk of transfer.chunks) {
-    for (const { commands, keysDone, publishes } of source.batches(chunk)) {
-      if (transfer.isStopped()) {
-        yield* report();
-        return false;
-      }
-      if (publishes && transfer.beforePublish) yield* transfer.beforePublish();
-      yield* write(commands);
-      keysSent = keysDone;
-      if (cluster.nowMs >= reportAtMs) yield* report();
+  const batches = new ReadAhead(batchesOf(source, transfer.chunks));
+  for (const { commands, keysDone, publishes } of batches) {
+    if (transfer.isStopped()) {
+      yield* report();
+      return false;
     }
+    if (publishes && transfer.beforePublish) yield* transfer.beforePublish();
+    yield* batches.during(write(commands));
+    keysSent = keysDone;
+    if (cluster.nowMs >= reportAtMs) yield* report();
   }
   yield* report();
   return true;
+}
+
+function* batchesOf(source: KeyCommands, chunks: Iterable<Uint8Array>): Generator<CommandBatch> {
+  for (const chunk of chunks) yield* source.batches(chunk);
 }

@@ -37,10 +37,13 @@ import {
   type ShardBackup,
 } from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { ownerTable, writerOf } from './slot-writer.ts';
 
 /** Exists while a restore is unfinished. */
 export const POSITION_KEY = 'slotmesh:restore';
+/** Between two notes of the final lookup's progress. */
+const NOTE_EVERY_MS = 5000;
 
 /** What is stored in {@link POSITION_KEY}. */
 interface Position {
@@ -334,10 +337,19 @@ function* countMissing(
   const owners = ownerTable(primaries);
   let missing = 0;
   let expired = 0;
+  const total = shards.reduce((sum, { keys }) => sum + keys, 0);
+  let seen = 0;
+  let noteAtMs = cluster.nowMs + NOTE_EVERY_MS;
   for (const { file, slots } of shards) {
-    for (const keys of expectedKeys(folder.read(file), slots)) {
+    const batches = new ReadAhead(expectedKeys(folder.read(file), slots));
+    for (const keys of batches) {
       if (isStopped()) return null;
-      const absent = yield* absentKeys(send, keys);
+      const absent = yield* batches.during(absentKeys(send, keys));
+      seen += keys.length;
+      if (cluster.nowMs >= noteAtMs) {
+        run.note(`${seen} of ${total} keys looked up.`);
+        noteAtMs = cluster.nowMs + NOTE_EVERY_MS;
+      }
       // Each owner's clock is read after the lookup, so a key that has expired meanwhile is not missed.
       const clocks = new Map<string, number>();
       for (const { slot, goneAtMs } of absent) {

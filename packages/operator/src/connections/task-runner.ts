@@ -30,8 +30,11 @@ export class TaskRunner {
         answer({ nowMs: this.#access.host.time.monotonicMs(), replies });
       try {
         if (request.kind === 'wait') this.#wait(request.ms, resume);
-        else if (request.kind === 'call') this.#call(request.calls, resume);
-        else this.#download(request.downloads, resume, failed);
+        else if (request.kind === 'download') this.#download(request.downloads, resume, failed);
+        else {
+          this.#call(request.calls, resume);
+          request.meanwhile?.();
+        }
       } catch (error) {
         failed(error);
       }

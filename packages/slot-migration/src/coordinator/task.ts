@@ -26,7 +26,12 @@ export type ClusterRequest =
    * Send the commands and collect the replies. Commands for the same address use one connection, in the given order.
    * Different nodes can work at the same time.
    */
-  | { readonly kind: 'call'; readonly calls: readonly NodeCall[] }
+  | {
+      readonly kind: 'call';
+      readonly calls: readonly NodeCall[];
+      /** Optional work for the time between sending and the replies. If you do not call it, the task does that work later. */
+      readonly meanwhile?: () => void;
+    }
   /** Wait, for a second at most. The caller may answer earlier, for example after `cancel`. */
   | { readonly kind: 'wait'; readonly ms: number };
 
