@@ -6,9 +6,14 @@ import { quickOutput } from '../../../scripts/testing/quick-output.ts';
 import { run } from '../bench/embedded.bench.ts';
 import { run as runRecommended } from '../bench/recommended.bench.ts';
 import { run as runRest } from '../bench/rest.bench.ts';
+import { run as runRestore } from '../bench/restore.bench.ts';
 
 it('the benchmark of HTTP prints a row per load', async () => {
   expect((await quickOutput(runRest)).match(/\dx$/gm)).toHaveLength(3);
+});
+
+it('the benchmark of a restore prints a row per kind of data', async () => {
+  expect((await quickOutput(runRestore)).match(/^(strings|hashes|large) .*\d$/gm)).toHaveLength(4);
 });
 
 describeWithNewerServers('the benchmark of open', () => {
