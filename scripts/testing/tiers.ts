@@ -123,6 +123,7 @@ const FAILOVER = [
   'apps/node/test/persistence/hanging-disk.test.ts',
   'apps/slotmesh/test/runbooks/{runbooks,settings}.test.ts',
   'apps/slotmesh/test/deploy/scenes.test.ts',
+  'apps/slotmesh/test/rewind/upgrade.test.ts',
   'apps/slotmesh/test/lost-writes/failovers.test.ts',
   'apps/slotmesh/test/rest/failover.test.ts',
   'apps/slotmesh/test/outages/*.test.ts',
