@@ -28,9 +28,9 @@ export interface PrimaryInfo {
   readonly durable?: DurableState;
 }
 
-/** The tool also looks for an unfinished restore, which no survey shows. */
+/** The tool also looks for an unfinished restore or rewind of some keys, which no survey shows. */
 export interface ToolFinding extends Omit<Finding, 'code'> {
-  readonly code: Finding['code'] | 'RESTORE_UNFINISHED';
+  readonly code: Finding['code'] | 'RESTORE_UNFINISHED' | 'RUN_UNFINISHED';
 }
 
 export interface HealthReport {
@@ -59,7 +59,9 @@ export function healthReportOf(
 ): HealthReport {
   const notes = all.filter(
     ({ code }) =>
-      code === 'AUTOMATION_WAITS' || (code === 'SINGLE_POINT_OF_FAILURE' && !isPlacementStrict),
+      code === 'AUTOMATION_WAITS' ||
+      code === 'RUN_UNFINISHED' ||
+      (code === 'SINGLE_POINT_OF_FAILURE' && !isPlacementStrict),
   );
   notes.push(...lostWritesNotes(nodes), ...setupNotes(nodes));
   const findings = all.filter((one) => !notes.includes(one));

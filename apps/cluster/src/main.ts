@@ -30,7 +30,7 @@ import {
   type ToolOptions,
 } from './options.ts';
 import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
-import { unfinishedRestore } from './unfinished-restore.ts';
+import { unfinishedRestore, unfinishedRuns } from './unfinished-restore.ts';
 import { usageOf } from './usage.ts';
 
 const DONE = 0;
@@ -122,8 +122,8 @@ async function check(
   const findings: ToolFinding[] = checkHealth(nodes, command).filter(
     (finding) => !(command.ignoresPreset && isAboutPreset(finding, nodes)),
   );
-  const restore = await unfinishedRestore(runner, nodes);
-  const health = healthReportOf(nodes, findings.concat(restore ?? []), command.isPlacementStrict);
+  const runs = await unfinishedRuns(runner, nodes);
+  const health = healthReportOf(nodes, findings.concat(runs), command.isPlacementStrict);
   output.health(health);
   if (!options.isJson && nodes.some(({ report }) => report?.users === null)) {
     output.note('Users were not compared, because a node refuses ACL LIST.');

@@ -1,6 +1,7 @@
 // Loads an append-only file into a server that exists only for this purpose, and gives its data as an RDB file.
 
 import { AofReader } from '@slotmesh/aof';
+import { keySlot } from '@slotmesh/crc16-slots';
 import type { Extension } from '@slotmesh/extension';
 import type { Server } from '@slotmesh/server';
 import { MemoryServers } from './memory-servers.ts';
@@ -11,13 +12,15 @@ interface LoggedData {
   /** The bytes of each file of commands. */
   readonly commands: readonly Iterable<Uint8Array>[];
   readonly databases: number;
+  /** Gets each key of the loaded data, with the memory that it takes. A key for which it is false is left out. */
+  readonly keeps?: (database: number, key: Uint8Array, memoryBytes: number) => boolean;
 }
 
 const KEYS_PER_STEP = 1024;
 
 /** No time passes at the server, so no key expires. Returns the memory that the data take. */
 export function replayData(
-  { snapshot, commands, databases }: LoggedData,
+  { snapshot, commands, databases, keeps }: LoggedData,
   write: (bytes: Uint8Array) => void,
   extensions: readonly Extension[] = [],
 ): number {
@@ -35,6 +38,7 @@ export function replayData(
       loader.end();
     }
     runCommands(server, commands);
+    if (keeps !== undefined) sift(server, keeps);
     // Deleted slots and collections count until they are freed.
     while (server.keyspace.reclaim(KEYS_PER_STEP) > 0);
     const usedBytes = server.keyspace.usedBytes - emptyBytes;
@@ -47,6 +51,23 @@ export function replayData(
     return usedBytes;
   } finally {
     node.kill();
+  }
+}
+
+function sift({ keyspace }: Server, keeps: NonNullable<LoggedData['keeps']>): void {
+  for (const [number, database] of keyspace.databases.entries()) {
+    if (database.size === 0) continue;
+    let cursor = 0n;
+    do {
+      const keys: Uint8Array[] = [];
+      cursor = database.scan(cursor, KEYS_PER_STEP, -1, 0, (key) => void keys.push(key));
+      for (const key of keys) {
+        const slot = keySlot(key);
+        if (!database.find(slot, key, 0, key.length, 0)) continue;
+        if (!keeps(number, key, database.foundMemoryBytes))
+          database.delete(slot, key, 0, key.length, 0);
+      }
+    } while (cursor !== 0n);
   }
 }
 

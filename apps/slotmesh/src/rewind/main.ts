@@ -1,7 +1,6 @@
 // `slotmesh rewind`: shows what would change, asks, and carries it out.
 
 import { randomUUID } from 'node:crypto';
-import { getHeapStatistics } from 'node:v8';
 import {
   accessTo,
   answeringAddress,
@@ -22,8 +21,6 @@ import { ScratchFiles } from './scratch-files.ts';
 const DONE = 0;
 const STOPPED = 3;
 const INTERRUPTED = 130;
-/** The rest is for the young generation, and for tables while they grow. */
-const NAMES_HEAP_SHARE = 0.4;
 
 /** Runs the command; `args` are those behind `rewind`. Sets the exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -53,7 +50,6 @@ async function rewind(options: RewindOptions, output: ToolOutput): Promise<numbe
   const scratch = new ScratchFiles();
   const job = new Rewind(command, {
     ...{ time: TIME, output, scratch, uniqueId: randomUUID },
-    namesBytesMax: getHeapStatistics().heap_size_limit * NAMES_HEAP_SHARE,
     cluster: accessTo({ address, credentials, tls }),
     replay: (data, write) => replayData(data, write, extensions),
   });

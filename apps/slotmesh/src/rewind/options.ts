@@ -17,7 +17,7 @@ import { DirectiveError } from '@slotmesh/server';
 import { UsageError } from '../errors.ts';
 import { parseUntil } from './until.ts';
 
-export const USAGE: string = `Usage: slotmesh rewind ADDRESS [--until TIME [--match PATTERN] [--missing-only] | --continue | --abort]
+export const USAGE: string = `Usage: slotmesh rewind ADDRESS [--until TIME [--match PATTERN] [--missing-only] [--database N] | --continue | --abort]
 
 Gives a running cluster its data of an earlier time. Going back is a new write, so it can be undone too.
 Without --until it lists the times that it can reach, and each FLUSHALL and FLUSHDB in them.
@@ -32,6 +32,7 @@ Options:
                          After a jump of a clock, rewind lists positions: give one as TIME@POSITION
   --match PATTERN        only these keys, while clients work
   --missing-only         only keys that do not exist now, while clients work
+  --database N           only the keys of this database, while clients work
   --continue             finishes a whole rewind that was interrupted
   --abort                undoes it
   --loadmodule PATH      an extension of the nodes; may be repeated
@@ -48,6 +49,7 @@ const [TEXTS, SWITCH] = [{ type: 'string', multiple: true }, { type: 'boolean' }
 const FLAGS = {
   ...{ until: TEXTS, match: TEXTS, 'missing-only': SWITCH, continue: SWITCH, abort: SWITCH },
   ...{ 'dry-run': SWITCH, yes: SWITCH, json: SWITCH, help: SWITCH },
+  database: TEXTS,
   loadmodule: TEXTS,
 } as const;
 const PATTERN_LENGTH_MAX = 4096;
@@ -80,8 +82,8 @@ export function parseOptions(
     environment,
   );
   if (addresses.length === 0) throw new UsageError('rewind needs the address of a node: host:port');
-  if (login.database) throw new UsageError('rewind concerns all databases: leave out the database');
-  const [until, match] = (['until', 'match'] as const).map((flag) => {
+  if (login.database) throw new UsageError('to rewind one database, give it with --database');
+  const [until, match, number] = (['until', 'match', 'database'] as const).map((flag) => {
     if ((values[flag]?.length ?? 0) > 1) throw new UsageError(`give --${flag} only once`);
     return values[flag]?.at(0);
   });
@@ -91,6 +93,10 @@ export function parseOptions(
   }
   if (until === undefined && (match !== undefined || missingOnly))
     throw new UsageError('--match and --missing-only need --until');
+  if (until === undefined && number !== undefined) throw new UsageError('--database needs --until');
+  if (number !== undefined && !/^\d{1,9}$/.test(number))
+    throw new UsageError('--database must be a number, such as 0');
+  const database = number === undefined ? undefined : Number(number);
   // An unset variable of the shell must not mean all keys.
   if (match === '' || (match?.length ?? 0) > PATTERN_LENGTH_MAX)
     throw new UsageError(`--match must have 1 to ${PATTERN_LENGTH_MAX} characters`);
@@ -98,7 +104,7 @@ export function parseOptions(
   const time = until === undefined ? null : parseUntil(until, Date.now());
   return {
     assumption: time?.assumption ?? null,
-    command: { until: time?.until ?? goal, match, missingOnly },
+    command: { until: time?.until ?? goal, match, missingOnly, database },
     addresses,
     credentials: credentialsOf(login),
     tls: createTlsClient(tls, addresses),

@@ -7,6 +7,7 @@ import {
   NO_EXPIRY,
   type RdbEntryHead,
   type RdbEntryVisitor,
+  type RdbRange,
   RdbReader,
   type RdbTime,
   SKIP_COLLECTIONS,
@@ -15,11 +16,14 @@ import type { CommandArgument } from '@slotmesh/resp';
 import type { ClusterReply, ClusterTask } from '@slotmesh/slot-migration';
 import { ByteCopies } from './byte-copies.ts';
 import type { KeyCommand } from './key-commands.ts';
+import { isToolKey } from './staging.ts';
 
 export interface ExpectedKey extends Omit<KeyCommand, 'command'> {
   readonly key: Uint8Array;
   /** Unix time at which the key expires, or the last of its fields. Infinite if it stays. */
   readonly goneAtMs: number;
+  /** No server needs less memory for it. */
+  readonly bytes: number;
 }
 
 /** The file is decoded in steps of this size. */
@@ -27,42 +31,59 @@ const STEP_BYTES = 32 * 1024;
 /** A batch ends with the step that reaches this number of keys, or with its chunk. */
 const BATCH_KEYS = 10_000;
 const KEYS_PER_COMMAND_MAX = 1000;
+/** What a key takes beside its name and value, at least. */
+const KEY_BYTES_MIN = 8;
+/** A shorter text may be stored as a number. */
+const NUMBER_LENGTH_MAX = 20;
 
-/** The keys of the file that are in `slots`, in batches. @throws RdbError */
+/** The keys of the file that are in `slots`, in batches, without the tools' own. @throws RdbError */
 export function* expectedKeys(
   chunks: Iterable<Uint8Array>,
   slots: SlotSet,
 ): Generator<ExpectedKey[]> {
   const batch: ExpectedKey[] = [];
   const copies = new ByteCopies();
-  const expectationOf = (head: RdbEntryHead): ExpectedKey | null => {
+  const expectationOf = (head: RdbEntryHead, valueBytes = 0): ExpectedKey | null => {
     const { database, keyBytes, keyStart, keyEnd, expireAtMs } = head;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
-    if (!slots.has(slot)) return null;
+    if (!slots.has(slot) || isToolKey(keyBytes, keyStart, keyEnd)) return null;
     const key = copies.of(keyBytes, keyStart, keyEnd);
-    return { slot, database, key, goneAtMs: endOf(expireAtMs) };
+    const bytes = KEY_BYTES_MIN + key.length + valueBytes;
+    return { slot, database, key, goneAtMs: endOf(expireAtMs), bytes };
   };
   let collection: ExpectedKey | null = null;
   /** Null while the collection has shown no field. */
   let lastFieldMs: number | null = null;
+  let elementBytes = 0;
+  const packed = (_bytes: Uint8Array, start: number, end: number): void => {
+    elementBytes += end - start;
+  };
+  const element = ({ start, end }: RdbRange): true => {
+    elementBytes += textBytes(end - start);
+    return true;
+  };
   const collections: RdbEntryVisitor = {
     ...SKIP_COLLECTIONS,
-    string(head) {
-      const key = expectationOf(head);
+    ...{ listpack: packed, intset: packed, element, member: element },
+    streamNode: (_id, listpack) => void element(listpack),
+    string(head, _bytes, start, end) {
+      const key = expectationOf(head, textBytes(end - start));
       if (key !== null) batch.push(key);
     },
     key(head) {
       collection = expectationOf(head);
       lastFieldMs = null;
+      elementBytes = 0;
     },
-    field(_field, _value, expireAtMs) {
+    field(field, value, expireAtMs) {
       lastFieldMs = Math.max(lastFieldMs ?? 0, endOf(expireAtMs));
-      return true;
+      // A field that expires may be gone already.
+      return expireAtMs !== NO_EXPIRY || (element(field) && element(value));
     },
     end() {
       if (collection === null) return true;
       const goneAtMs = Math.min(collection.goneAtMs, lastFieldMs ?? Number.POSITIVE_INFINITY);
-      batch.push({ ...collection, goneAtMs });
+      batch.push({ ...collection, goneAtMs, bytes: collection.bytes + elementBytes });
       return true;
     },
   };
@@ -103,6 +124,10 @@ export function* absentKeys(
   const doubted = lookups.flatMap(({ keys: own }, i) => (counts[i] === own.length ? [] : own));
   const replies = yield* send(doubted.map((one) => ({ ...one, command: ['EXISTS', one.key] })));
   return doubted.filter((_, i) => replies[i] === 0);
+}
+
+function textBytes(length: number): number {
+  return length > NUMBER_LENGTH_MAX ? length : 1;
 }
 
 function endOf(expireAtMs: RdbTime): number {

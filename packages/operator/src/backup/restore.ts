@@ -3,13 +3,14 @@
 // The position is kept in a key of the cluster, because the folder may be read-only. An attempt reads it and continues there.
 // If a primary was replaced or restarted, acknowledged commands may be lost, and the restore starts over.
 // At the end every key is looked up, because keys may have been deleted since they were written.
+// A second restore takes over from the first one, as run-mark.ts describes.
 
-import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { RdbError } from '@slotmesh/rdb';
 import { requirementText } from '@slotmesh/rdb/internal';
 import { latin1 } from '@slotmesh/resp';
 import { infoOf, textOf } from '@slotmesh/resp/internal';
-import { type ClusterTask, keyCountOf, MigrationError } from '@slotmesh/slot-migration';
+import { type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
 import {
   briefly,
   type ClusterAccess,
@@ -23,6 +24,7 @@ import { AdminError, refuse } from '../admin/errors.ts';
 import { surveyLoaded } from '../admin/loads.ts';
 import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
+import { keysAt } from './change-plan.ts';
 import { definitionRemarks, definitionSteps, type WantedDefinitions } from './definitions.ts';
 import { absentKeys, expectedKeys } from './expected-keys.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
@@ -38,10 +40,11 @@ import {
 } from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
 import { ReadAhead } from './read-ahead.ts';
+import { planRestore, requireRoom } from './restore-plan.ts';
+import { RESTORE_SCOPE, RunMark, TAKEN_OVER } from './run-mark.ts';
 import { ownerTable, writerOf } from './slot-writer.ts';
+import { isToolKey, POSITION_KEY, POSITION_SLOT, RUNS_KEY } from './staging.ts';
 
-/** Exists while a restore is unfinished. */
-export const POSITION_KEY = 'slotmesh:restore';
 /** Between two notes of the final lookup's progress. */
 const NOTE_EVERY_MS = 5000;
 
@@ -95,8 +98,10 @@ export function* restore(
     ? yield* lostPartOf(cluster, nodes, whole, options.slots, position)
     : whole;
   const isResumed = position?.backup === backup.id;
-  const present = primaries.reduce((sum, { report }) => sum + keyCountOf(report.info), 0);
-  if (present > 0 && !isResumed && !limits.replaceKeys && !options.missingOnly) {
+  const mark = new RunMark({ scope: RESTORE_SCOPE, command: `restore ADDRESS ${folder.path}` });
+  const needsEmpty = !isResumed && !limits.replaceKeys && !options.missingOnly;
+  const present = needsEmpty ? yield* dataKeysAt(cluster, primaries, mark) : 0;
+  if (present > 0) {
     refuse(
       `the cluster has ${count(present, 'key')}. Empty it first, or use --replace-keys, which overwrites those that the backup has, or --missing-only for a lost shard`,
     );
@@ -107,13 +112,26 @@ export function* restore(
   const libraries = librariesOf(backup).length;
   const headroom = new Headroom(run, backup.shards);
   let isDone = backup.lost?.count === 0;
+  const changes = yield* retry(run, function* () {
+    return yield* planRestore(cluster, yield* primariesOf(cluster), backup, !!backup.lost);
+  });
+  headroom.learn(nodes, position?.limits);
+  requireRoom(primaries, changes, headroom.limits, position !== null);
+  const counts = isDone ? [] : [changes.summary, ...changes.omissions('of the backup')];
   const step: Step = {
     kind: 'work',
     text: backup.lost
       ? `Write the missing keys of slots ${briefly(backup.lost)} from ${folder.path}. Keys that exist stay, and so do all other slots`
       : `Write ${count(keys, 'key')} and ${count(libraries, 'function library', 'function libraries')} from ${folder.path} to ${count(primaries.length, 'primary', 'primaries')}`,
     *run() {
-      isDone = yield* retry(run, () => attemptWithRoom(run, backup, headroom));
+      try {
+        yield* retry(run, function* () {
+          yield* mark.takeOver(cluster, yield* primariesOf(cluster));
+        });
+        isDone = yield* retry(run, () => attemptWithRoom(run, backup, headroom, mark));
+      } finally {
+        if (!isDone) yield* mark.abandon(cluster);
+      }
     },
   };
   // The users come last, because the one of this command may lose its rights.
@@ -134,12 +152,32 @@ export function* restore(
       return stages();
     },
     remarks: [
+      ...counts,
       ...(isResumed ? ['This continues an interrupted restore.'] : []),
       ...definitionRemarks(whole.definitions, options),
     ],
     whenDone:
       "no shard of the backup is lost. Name lost slots with --slots, or bring deleted keys back with 'rewind'",
   };
+}
+
+/** A failed attempt may have left a connection in another database. */
+function* primariesOf(cluster: ClusterAccess): ClusterTask<LiveNode[]> {
+  const primaries = ownersOf((yield* survey(cluster)).filter(isLive));
+  yield* cluster.exchange(primaries.map(({ id }) => ({ node: id, commands: [['SELECT', '0']] })));
+  return primaries;
+}
+
+/** The number of keys, without those that an unfinished restore has left. */
+function* dataKeysAt(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+  mark: RunMark,
+): ClusterTask<number> {
+  const keys = keysAt(primaries);
+  if (keys === 0) return 0;
+  const [marks] = yield* writerOf(cluster, primaries)([onPositionKey('EXISTS', RUNS_KEY)]);
+  return keys - Number(marks) - ((yield* mark.leftovers(cluster, primaries))?.length ?? 0);
 }
 
 function* lostPartOf(
@@ -242,10 +280,15 @@ function* requireCapable(
   }
 }
 
-function* attemptWithRoom(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boolean> {
+function* attemptWithRoom(
+  run: Run,
+  backup: Backup,
+  headroom: Headroom,
+  mark: RunMark,
+): ClusterTask<boolean> {
   for (;;) {
     try {
-      const isDone = yield* attempt(run, backup, headroom);
+      const isDone = yield* attempt(run, backup, headroom, mark);
       if (!isDone) yield* headroom.lower();
       return isDone;
     } catch (error) {
@@ -258,7 +301,12 @@ function* attemptWithRoom(run: Run, backup: Backup, headroom: Headroom): Cluster
 }
 
 /** Returns false if it was stopped. */
-function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boolean> {
+function* attempt(
+  run: Run,
+  backup: Backup,
+  headroom: Headroom,
+  mark: RunMark,
+): ClusterTask<boolean> {
   const { cluster, meter } = run;
   const nodes = (yield* survey(cluster)).filter(isLive);
   const primaries = ownersOf(nodes);
@@ -277,6 +325,15 @@ function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boo
     write([
       onPositionKey('SET', JSON.stringify({ ...next, limits, lost: backup.lost?.toString() })),
     ]);
+  // The position is written before the mark, because a key of any other name would hide that a shard is lost.
+  if (!mark.isEntered) yield* save(position);
+  if (!(yield* mark.enter(cluster, primaries))) {
+    // After a flush the cluster is incomplete. After another restore that has finished, it is not.
+    const isFlushed =
+      stored === null && !backup.lost && (yield* countMissing(run, backup, primaries));
+    if (isFlushed) yield* save(start);
+    refuse(`${TAKEN_OVER}. Keep clients away, and let one restore run to its end`);
+  }
   yield* save(position);
   const loads = librariesOf(backup).map((code) => ['FUNCTION', 'LOAD', 'REPLACE', code]);
   // The healthy shards have the present code.
@@ -290,8 +347,12 @@ function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boo
       slots,
       skip: shard === position.shard ? position.keys : 0,
       online: backup.lost && 'missing',
+      wants: (_database, key) => !isToolKey(key),
+      stagingKeyOf: mark.stagingKeyOf,
       isStopped: run.isStopped,
+      beforePublish: () => mark.requireIntact(cluster, primaries),
       *acknowledged(keys) {
+        yield* mark.requireActive(cluster, primaries);
         yield* save({ ...position, shard, keys });
         meter.keysCopied(keys);
       },
@@ -319,9 +380,11 @@ function* attempt(run: Run, backup: Backup, headroom: Headroom): ClusterTask<boo
       refuse(`${problem}. Keep clients away, and restore again`);
     }
     run.note(`Starting over, because ${problem}.`);
-    return yield* attempt(run, backup, headroom);
+    return yield* attempt(run, backup, headroom, mark);
   }
+  yield* mark.requireActive(cluster, primaries);
   yield* headroom.lower();
+  yield* mark.leave(cluster, primaries);
   yield* write([onPositionKey('DEL')]);
   return true;
 }
@@ -379,7 +442,7 @@ function stateOf(primaries: readonly LiveNode[]): Pick<Position, 'primaries' | '
 }
 
 function onPositionKey(name: string, ...args: string[]): KeyCommand {
-  return { slot: keySlot(POSITION_KEY), database: 0, command: [name, POSITION_KEY, ...args] };
+  return { slot: POSITION_SLOT, database: 0, command: [name, POSITION_KEY, ...args] };
 }
 
 function* readPosition(

@@ -1,7 +1,7 @@
 // The keys of an RDB file with the digests of their values, to compare a cluster with the file.
 
 import { type RdbEntryHead, RdbReader } from '@slotmesh/rdb';
-import { DIGEST_LIMITS, ValueDigest } from './value-digest.ts';
+import { DIGEST_LIMITS, type Exactness, ValueDigest } from './value-digest.ts';
 
 /** A key of the file, without its value. */
 export interface FileKey {
@@ -10,6 +10,8 @@ export interface FileKey {
   /** As PEXPIRETIME answers. */
   readonly expiry: string;
   readonly digest: string;
+  /** Only with an exact digest: it is a hash whose fields have all expired. */
+  readonly hasExpired?: true;
 }
 
 class Collector extends ValueDigest {
@@ -23,14 +25,15 @@ class Collector extends ValueDigest {
 
   override end(): boolean {
     const hasElements = super.end();
-    if (hasElements) this.keys.push({ ...this.#head, digest: this.result });
+    const key = { ...this.#head, digest: this.result };
+    if (hasElements) this.keys.push(this.hasExpired ? { ...key, hasExpired: true } : key);
     return hasElements;
   }
 }
 
 /** A batch for each chunk. @throws RdbError */
-export function* fileKeys(chunks: Iterable<Uint8Array>): Generator<FileKey[]> {
-  const collector = new Collector();
+export function* fileKeys(chunks: Iterable<Uint8Array>, exact?: Exactness): Generator<FileKey[]> {
+  const collector = new Collector(exact);
   const reader = new RdbReader({ collections: collector, limits: DIGEST_LIMITS, readsNewer: true });
   for (const chunk of chunks) {
     reader.push(chunk);

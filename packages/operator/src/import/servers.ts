@@ -2,7 +2,7 @@
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { type Info, infoOf } from '@slotmesh/resp/internal';
-import type { ClusterReply, NodeCall } from '@slotmesh/slot-migration';
+import type { ClusterReply, ClusterTask, NodeCall } from '@slotmesh/slot-migration';
 import { addressText, ClusterAccess, type Command } from '@slotmesh/slot-migration/internal';
 import { groupBy, type SurveyedNode, survey } from '../admin/survey.ts';
 import { Connection, type Server } from './connection.ts';
@@ -79,20 +79,28 @@ export class ClusterSurvey {
     this.#cluster = new ClusterAccess([access.address], SURVEY_REPLY_MS_MAX);
   }
 
-  /** Several callers take turns. @throws MigrationError */
-  *nodes(): Task<SurveyedNode[]> {
+  /** @throws MigrationError */
+  nodes(): Task<SurveyedNode[]> {
+    return this.perform(survey, (nodes) => nodes.every(({ report }) => report !== null));
+  }
+
+  /** Runs a task of the cluster tool. Several callers take turns. `isWhole` says whether the result shows that all nodes have answered. */
+  *perform<T>(
+    work: (cluster: ClusterAccess) => ClusterTask<T>,
+    isWhole: (result: T) => boolean = () => true,
+  ): Task<T> {
     while (this.#isBusy) yield* this.#free.wait();
     this.#isBusy = true;
     let isComplete = false;
     try {
-      const task = survey(this.#cluster);
+      const task = work(this.#cluster);
       let step = task.next();
       while (!step.done) {
         if (step.value.kind === 'wait') yield* sleep(step.value.ms);
         const replies = step.value.kind === 'wait' ? [] : yield* this.#call(step.value.calls);
         step = task.next({ nowMs: yield* now(), replies });
       }
-      isComplete = step.value.every(({ report }) => report !== null);
+      isComplete = isWhole(step.value);
       return step.value;
     } finally {
       // A connection may lead to a server that had a node's address for a while.

@@ -3,7 +3,9 @@
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import type { CommandArgument, Reply } from '@slotmesh/resp';
 import type { Info } from '@slotmesh/resp/internal';
+import type { ClusterTask } from '@slotmesh/slot-migration';
 import {
+  type ClusterAccess,
   type Command,
   type ImportRecord,
   parseImportRecord,
@@ -63,6 +65,11 @@ export class Target {
         replicas: nodes.filter(({ primary }) => primary === node.id),
       };
     });
+  }
+
+  /** Runs a task of the cluster tool, which knows the nodes of the last survey. */
+  perform<T>(work: (cluster: ClusterAccess) => ClusterTask<T>): Task<T> {
+    return this.#survey.perform(work);
   }
 
   /** The shards, which all have to be part of this import. */

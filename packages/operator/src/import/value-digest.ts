@@ -2,8 +2,10 @@
 //
 // Of a stream it leaves out what replication does not carry exactly: when consumers were seen, consumers without pending entries, the
 // times and counts of deliveries, and the counters from which the lag of a group is estimated.
+// An exact digest is for two values of one slotmesh cluster. It leaves out only when consumers were seen, which no log has.
 
 import {
+  NO_EXPIRY,
   type RdbCollectionType,
   type RdbCollectionVisitor,
   type RdbGroupVisitor,
@@ -24,20 +26,31 @@ export const DIGEST_LIMITS: Readonly<
   Record<'stringBytesMax' | 'valueBytesMax' | 'elementsMax', number>
 > = { stringBytesMax: 2 ** 31 - 1, valueBytesMax: NO_LIMIT, elementsMax: NO_LIMIT };
 
+/** Asks for an exact digest. Fields that have expired by `nowMs` are left out. */
+export interface Exactness {
+  readonly nowMs: number;
+}
+
 /** A value is a sum of items, so their order does not count. An item of a list or a stream includes its position. */
 export class ValueDigest implements RdbCollectionVisitor {
   readonly takesPacked = false;
   readonly streamGroups: RdbGroupVisitor = {
-    group: (name, lastId) => {
+    group: (name, lastId, entriesRead) => {
       this.#group = new Uint8Array(name);
+      if (this.#exact) this.#text(String(entriesRead));
       return this.#text('group').#bytes(name).#id(lastId).#add();
     },
     consumer: (name) => {
       this.#consumer = new Uint8Array(name);
-      return true;
+      return !this.#exact || this.#text('consumer').#bytes(this.#group).#bytes(name).#add();
     },
-    pending: (id) => void this.#bytes(this.#group).#bytes(this.#consumer).#id(id).#add(),
+    pending: (id, deliveredAtMs, deliveryCount) => {
+      if (this.#exact) this.#text(`${deliveredAtMs} ${deliveryCount}`);
+      this.#bytes(this.#group).#bytes(this.#consumer).#id(id).#add();
+    },
   };
+  readonly #exact: Exactness | undefined;
+  #expiredFields = 0;
   #type = '';
   #count = 0;
   #sumLow = 0;
@@ -47,6 +60,15 @@ export class ValueDigest implements RdbCollectionVisitor {
   #high = 0;
   #group: Uint8Array = new Uint8Array(0);
   #consumer: Uint8Array = new Uint8Array(0);
+
+  constructor(exact?: Exactness) {
+    this.#exact = exact;
+  }
+
+  /** Whether the value that was visited last is a hash whose fields have all expired. */
+  get hasExpired(): boolean {
+    return this.#count === 0 && this.#expiredFields > 0;
+  }
 
   /** Of the value that was visited last. It begins with the type. */
   get result(): string {
@@ -68,7 +90,7 @@ export class ValueDigest implements RdbCollectionVisitor {
       }
     } else {
       const bytes = value.bytes.subarray(value.start, value.end);
-      const registers = registersOf(bytes);
+      const registers = this.#exact ? null : registersOf(bytes);
       this.#begin(registers === null ? 'string' : 'hyperloglog');
       this.#bytes(registers ?? bytes);
     }
@@ -87,10 +109,15 @@ export class ValueDigest implements RdbCollectionVisitor {
 
   /** The text of -0 is 0. Servers lose that sign in some encodings. */
   member({ bytes, start, end }: RdbRange, score: number): boolean {
+    if (this.#exact && Object.is(score, -0)) this.#text('-');
     return this.#bytes(bytes, start, end).#text(String(score)).#add();
   }
 
   field(field: RdbRange, value: RdbRange, expireAtMs: number): boolean {
+    if (this.#exact && expireAtMs !== NO_EXPIRY && expireAtMs <= this.#exact.nowMs) {
+      this.#expiredFields++;
+      return true;
+    }
     this.#bytes(field.bytes, field.start, field.end).#bytes(value.bytes, value.start, value.end);
     return this.#text(String(expireAtMs)).#add();
   }
@@ -101,12 +128,13 @@ export class ValueDigest implements RdbCollectionVisitor {
     this.#add();
   }
 
-  streamFacts({ lastId }: RdbStreamFacts): void {
+  streamFacts({ lastId, history }: RdbStreamFacts): void {
+    if (this.#exact && history) this.#text(String(history.entriesAdded)).#id(history.maxDeletedId);
     this.#text('last').#id(lastId).#add();
   }
 
   end(): boolean {
-    return this.#count > 0;
+    return this.#count + this.#expiredFields > 0;
   }
 
   // Not called, because `takesPacked` is false.
@@ -116,7 +144,7 @@ export class ValueDigest implements RdbCollectionVisitor {
 
   #begin(type: string): void {
     this.#type = type;
-    this.#count = this.#sumLow = this.#sumHigh = this.#low = this.#high = 0;
+    this.#count = this.#expiredFields = this.#sumLow = this.#sumHigh = this.#low = this.#high = 0;
   }
 
   /** Each step is a permutation of the 64 bits of state. */

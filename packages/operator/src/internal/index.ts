@@ -32,7 +32,9 @@ export { type Round, Steward, type StewardOptions } from '../automation/steward.
 export { type KeyCommand, KeyCommands } from '../backup/key-commands.ts';
 export { MANIFEST_FILE, readManifest } from '../backup/manifest.ts';
 export { RdbCensus } from '../backup/rdb-census.ts';
-export { POSITION_KEY, verifyBackup } from '../backup/restore.ts';
+export { verifyBackup } from '../backup/restore.ts';
+export { LIST_RUNS, RESTORE_SCOPE, runsOf } from '../backup/run-mark.ts';
+export { isToolKey, POSITION_KEY } from '../backup/staging.ts';
 export { SyncAnswer } from '../backup/sync-answer.ts';
 export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';

@@ -1,88 +1,217 @@
-// Rewinds some keys with ordinary commands, while clients work. Each key changes at one moment, and the same run can be repeated.
+// Rewinds some keys while clients work, with the plan and the writer of `restore`. It deletes first, and then writes each key at one
+// moment. It keeps no position: the next run compares again, and finds less to do.
 
-import { keySlot } from '@slotmesh/crc16-slots';
-import type { Command } from '@slotmesh/slot-migration/internal';
-import { groupBy } from '../admin/survey.ts';
-import { type KeyCommand, KeyCommands } from '../backup/key-commands.ts';
-import { isHarmless } from '../backup/staging.ts';
-import { all, errorOf, retry } from '../import/errors.ts';
+import type { ClusterTask } from '@slotmesh/slot-migration';
+import { type ClusterAccess, count } from '@slotmesh/slot-migration/internal';
+import { isDurable } from '../admin/durable-state.ts';
+import type { LiveNode } from '../admin/survey.ts';
+import type { ChangePlan } from '../backup/change-plan.ts';
+import { sendKeys } from '../backup/key-sender.ts';
+import { RunMark, TAKEN_OVER } from '../backup/run-mark.ts';
+import { writerOf } from '../backup/slot-writer.ts';
+import { Disruption, failureOf, ImportError, refuse, retry } from '../import/errors.ts';
 import type { Job } from '../import/job.ts';
-import { nameOf } from '../import/servers.ts';
-import type { Shard } from '../import/target.ts';
-import type { StopSignal, Task } from '../import/tasks.ts';
-import { type Difference, idOf, type PastPart } from './past.ts';
+import { type StopSignal, sleep, type Task } from '../import/tasks.ts';
+import { type ChosenKeys, Mark, type Scope } from './chosen-keys.ts';
+import { MemoryFull, onCluster } from './cluster-work.ts';
+import { planRoom } from './partial-room.ts';
+import { compareChosen, type PastPart } from './past.ts';
 
-const KEYS_PER_BATCH = 1000;
-/** That of payloads for RESTORE. */
-const RDB_VERSION = 11;
+/** A node frees large values in the background, so it may be full for a moment after the deletions. */
+const FULL_ATTEMPTS_MAX = 3;
+const FULL_DELAY_MS = 1000;
+const TAKES_OVER =
+  'This takes over from an unfinished run for the same keys, and removes its temporary keys.';
+const WAYS_TO_ROOM = 'Raise maxmemory, delete keys, or choose fewer keys with --match';
 
-function* send(
-  { target }: Job,
-  shards: readonly Shard[],
-  batch: readonly KeyCommand[],
-): Task<void> {
-  const sendTo = function* (shard: Shard): Task<void> {
-    const own = groupBy(
-      batch.filter(({ slot }) => shard.slots.has(slot)),
-      ({ database }) => database,
-    );
-    const commands = [...own].flatMap(([database, list]): Command[] => [
-      ['SELECT', String(database)],
-      ...list.map(({ command }) => command),
-    ]);
-    if (commands.length === 0) return;
-    for (const [i, reply] of (yield* target.channel.exchange(shard, commands)).entries()) {
-      const error = errorOf(reply, nameOf(shard), String(commands[i][0]));
-      if (error !== null && !isHarmless(commands[i], reply)) throw error;
-    }
-  };
-  yield* all(shards.map(sendTo));
+/** What a rewind of some keys will do. */
+export interface PartialPlan {
+  readonly changes: ChangePlan;
+  /** Sentences for the operator. */
+  readonly remarks: readonly string[];
+  readonly hasWork: boolean;
 }
 
-/** After a disruption it continues with the key that it was writing. */
-export function* rewindKeys(
-  job: Job,
-  signal: StopSignal,
-  parts: readonly PastPart[],
-  { written, deleted }: Difference,
-  missingOnly: boolean,
-): Task<void> {
-  const { target, output, disrupted } = job;
-  const wants = (database: number, key: Uint8Array): boolean => written.has(idOf(database, key));
-  const online = missingOnly ? 'missing' : 'replace';
-  const done = parts.map(() => 0);
-  let deletedCount = 0;
-  yield* retry(signal, disrupted, function* (progressed) {
-    const shards = yield* target.shards();
-    for (const [i, { slots, chunks }] of parts.entries()) {
-      const source = new KeyCommands({ slots, skip: done[i], version: RDB_VERSION, online, wants });
-      for (const chunk of chunks()) {
-        for (const { commands, keysDone } of source.batches(chunk)) {
-          signal.check();
-          yield* send(job, shards, commands);
-          if (keysDone > done[i]) progressed();
-          done[i] = keysDone;
-          const keysWritten = done.reduce((sum, count) => sum + count, 0);
-          output.status(`${keysWritten} of ${written.size} keys written`, {
-            phase: 'copying',
-            keysWritten,
-          });
-        }
-      }
+export class PartialRewind {
+  readonly #job: Job;
+  readonly #parts: readonly PastPart[];
+  readonly #keys: ChosenKeys;
+  readonly #mark: RunMark;
+  /** Null while the cluster has to be compared. */
+  #changes: ChangePlan | null = null;
+  #makingRoom = 0;
+  /** How far it is: the next row to delete, and the written keys of each part. */
+  #nextRow = 0;
+  #written: number[] = [];
+  /** The processes without durable writes that have got changes. A successor may lack some. */
+  #receivers = new Set<string>();
+  #hasBegun = false;
+
+  /** `until` is the time as the command line takes it. */
+  constructor(job: Job, parts: readonly PastPart[], keys: ChosenKeys, until: string) {
+    const scope = flagsOf(keys.scope);
+    this.#job = job;
+    this.#parts = parts;
+    this.#keys = keys;
+    this.#mark = new RunMark({ scope, command: `rewind ADDRESS --until ${until} ${scope}` });
+  }
+
+  /** Changes nothing. @throws Disruption, ImportError */
+  *plan(): Task<PartialPlan> {
+    const changes = yield* this.#compare();
+    const hasFormer = yield* this.#findRoom(changes);
+    const remarks: string[] = [];
+    if (hasFormer) {
+      remarks.push(TAKES_OVER);
+      this.#changes = null;
     }
-    for (; deletedCount < deleted.length; deletedCount += KEYS_PER_BATCH) {
+    if (this.#makingRoom > 0) remarks.push(makingRoomText(this.#makingRoom));
+    return { changes, remarks, hasWork: hasFormer || !changes.isEmpty };
+  }
+
+  /** After a disruption it continues with the key that it was writing. */
+  *run(signal: StopSignal): Task<void> {
+    const [job, mark] = [this.#job, this.#mark];
+    let fullAttempts = 0;
+    const attempt = function* (rewind: PartialRewind, progressed: () => void): Task<void> {
+      try {
+        yield* rewind.#attempt(signal, progressed);
+      } catch (error) {
+        if (!(error instanceof MemoryFull) || ++fullAttempts === FULL_ATTEMPTS_MAX) throw error;
+        yield* sleep(FULL_DELAY_MS, signal);
+        throw new Disruption(error.message);
+      }
+    };
+    try {
+      yield* retry(signal, job.disrupted, (progressed) => attempt(this, progressed));
+    } catch (error) {
+      yield* failureOf(job.target.perform((cluster) => mark.abandon(cluster)));
+      throw error;
+    }
+  }
+
+  *#compare(): Task<ChangePlan> {
+    this.#changes = null;
+    this.#nextRow = 0;
+    this.#written = this.#parts.map(() => 0);
+    this.#receivers.clear();
+    return yield* compareChosen(this.#job, this.#parts, this.#keys);
+  }
+
+  /** Returns whether there is another run for the same keys. @throws ImportError */
+  #findRoom(changes: ChangePlan): Task<boolean> {
+    return onCluster(this.#job, (cluster, primaries) =>
+      this.#planRoom(cluster, primaries, changes),
+    );
+  }
+
+  *#planRoom(
+    cluster: ClusterAccess,
+    primaries: readonly LiveNode[],
+    changes: ChangePlan,
+  ): ClusterTask<boolean> {
+    const leftovers = yield* this.#mark.leftovers(cluster, primaries);
+    const room = yield* planRoom(cluster, primaries, changes, this.#keys, leftovers ?? []);
+    if (room.refusal !== null)
+      refuse(`${room.refusal}. ${this.#hasBegun ? '' : 'Nothing was changed. '}${WAYS_TO_ROOM}`);
+    this.#changes = changes;
+    this.#makingRoom = room.makingRoom;
+    return leftovers !== null;
+  }
+
+  *#attempt(signal: StopSignal, progressed: () => void): Task<void> {
+    const [job, mark] = [this.#job, this.#mark];
+    if (!this.#hasBegun) {
+      // The other run may have written since the plan.
+      if (yield* onCluster(job, (cluster, primaries) => mark.takeOver(cluster, primaries)))
+        this.#changes = null;
+      // Clients have worked while the operator was asked.
+      const announced = this.#makingRoom;
+      yield* this.#findRoom(this.#changes ?? (yield* this.#compare()));
+      if (this.#makingRoom > announced) job.output.note(makingRoomText(this.#makingRoom));
+      // A full node refuses the mark. The deletions need none, and may make room for it.
+      yield* failureOf(onCluster(job, (cluster, primaries) => mark.enter(cluster, primaries)));
+      this.#hasBegun = true;
+    }
+    if (this.#changes === null) yield* this.#findRoom(yield* this.#compare());
+    yield* onCluster(job, (...access) => this.#change(signal, progressed, ...access));
+    yield* onCluster(job, (cluster, primaries) => this.#finish(cluster, primaries));
+  }
+
+  *#change(
+    signal: StopSignal,
+    progressed: () => void,
+    cluster: ClusterAccess,
+    primaries: readonly LiveNode[],
+    nodes: readonly LiveNode[],
+  ): ClusterTask<void> {
+    const [{ output }, keys, mark, written] = [this.#job, this.#keys, this.#mark, this.#written];
+    const { returning, changing } = this.#changes as ChangePlan;
+    this.#followReceivers(primaries);
+    if (mark.isEntered) yield* this.#enter(cluster, primaries);
+    const send = writerOf(cluster, primaries);
+    const doomed = [Mark.goes, Mark.makesRoom];
+    for (const { commands, end } of keys.commands(['UNLINK'], doomed, this.#nextRow)) {
       signal.check();
-      const keys = deleted.slice(deletedCount, deletedCount + KEYS_PER_BATCH);
-      yield* send(
-        job,
-        shards,
-        keys.map(({ database, key }) => ({
-          slot: keySlot(key),
-          database,
-          command: ['UNLINK', key],
-        })),
-      );
+      yield* mark.requireActive(cluster, primaries);
+      yield* send(commands);
+      this.#nextRow = end;
       progressed();
     }
-  });
+    if (returning + changing === 0) return;
+    yield* this.#enter(cluster, primaries);
+    for (const [i, { slots, chunks }] of this.#parts.entries()) {
+      yield* sendKeys(cluster, nodes, {
+        ...{ chunks: chunks(), slots, skip: written[i], wants: keys.isWritten },
+        online: keys.scope.missingOnly ? 'missing' : 'replace',
+        stagingKeyOf: mark.stagingKeyOf,
+        isStopped: () => signal.isStopped,
+        beforePublish: () => mark.requireIntact(cluster, primaries),
+        *acknowledged(keysDone) {
+          yield* mark.requireActive(cluster, primaries);
+          written[i] = keysDone;
+          progressed();
+          const keysWritten = written.reduce((sum, one) => sum + one, 0);
+          const text = `${keysWritten} of ${returning + changing} keys written`;
+          output.status(text, { phase: 'copying', keysWritten });
+        },
+      });
+      signal.check();
+    }
+  }
+
+  *#enter(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    if (!(yield* this.#mark.enter(cluster, primaries)))
+      throw new ImportError('IMPORT_FAILED', TAKEN_OVER);
+  }
+
+  *#finish(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    this.#followReceivers(primaries);
+    yield* this.#mark.requireActive(cluster, primaries);
+    yield* this.#mark.leave(cluster, primaries);
+  }
+
+  /** @throws Disruption if acknowledged changes may be lost. The next attempt compares again then. */
+  #followReceivers(primaries: readonly LiveNode[]): void {
+    const idOf = ({ report }: LiveNode): string => report.info.get('run_id') ?? '';
+    const present = primaries.map(idOf);
+    if ([...this.#receivers].some((id) => !present.includes(id))) {
+      this.#changes = null;
+      throw new Disruption('a primary was replaced, so the keys are compared again');
+    }
+    for (const primary of primaries) if (!isDurable(primary)) this.#receivers.add(idOf(primary));
+  }
+}
+
+function makingRoomText(keys: number): string {
+  return `To make room, ${count(keys, 'key')} of those that change will be deleted first, and be missing until written.`;
+}
+
+/** As a shell takes them. */
+function flagsOf({ match, missingOnly, database }: Scope): string {
+  return [
+    ...(match === undefined ? [] : [`--match '${match.replaceAll("'", "'\\''")}'`]),
+    ...(missingOnly ? ['--missing-only'] : []),
+    ...(database === undefined ? [] : [`--database ${database}`]),
+  ].join(' ');
 }

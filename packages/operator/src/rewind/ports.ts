@@ -18,13 +18,13 @@ export interface LoggedData {
   /** The bytes of each file of commands. */
   readonly commands: readonly Iterable<Uint8Array>[];
   readonly databases: number;
+  /** Gets each key of the loaded data, with the memory that it takes. A key for which it is false is left out. */
+  readonly keeps?: (database: number, key: Uint8Array, memoryBytes: number) => boolean;
 }
 
 /** The surroundings of one run. */
 export interface RewindHost extends ImportHost {
   readonly scratch: Scratch;
-  /** The heap that a rewind of some keys may fill with their names. Default: no limit. */
-  readonly namesBytesMax?: number;
   /** Loads the data as a node would, and passes them on as an RDB file. Returns the memory that they take. It may throw any error. */
   replay(data: LoggedData, write: (bytes: Uint8Array) => void): number;
 }
@@ -33,7 +33,9 @@ export interface RewindHost extends ImportHost {
 export interface RewindCommand {
   /** A point, or a time before the present by the cluster's clocks. `continue` and `abort` concern an unfinished rewind. */
   readonly until: Point | { readonly agoMs: number } | 'list' | 'continue' | 'abort';
-  /** A glob pattern. With it or with `missingOnly`, clients keep working. */
+  /** A glob pattern. With it, `missingOnly` or `database`, clients keep working. */
   readonly match?: string | undefined;
   readonly missingOnly?: boolean | undefined;
+  /** Only the keys of this database. */
+  readonly database?: number | undefined;
 }

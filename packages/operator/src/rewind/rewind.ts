@@ -1,16 +1,17 @@
 // `slotmesh rewind`: decides from the shards' records and histories what to do. docs/internals/rewind.md has the design.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { GlobPattern } from '@slotmesh/glob';
 import { briefly, count } from '@slotmesh/slot-migration/internal';
+import type { ChangePlan } from '../backup/change-plan.ts';
 import { refuse, retry } from '../import/errors.ts';
 import { type Job, newJob } from '../import/job.ts';
 import { nameOf } from '../import/servers.ts';
 import type { Shard } from '../import/target.ts';
 import { Scheduler, type StopSignal, type Task } from '../import/tasks.ts';
+import { ChosenKeys, isWhole, type Scope } from './chosen-keys.ts';
 import { timesText } from './overview.ts';
-import { rewindKeys } from './partial.ts';
-import { compare, type Difference, keysOf, type PastPart, replayPart, type Scope } from './past.ts';
+import { PartialRewind } from './partial.ts';
+import { compareAll, countKeys, type PastPart, replayPart } from './past.ts';
 import { goalOf, type Point, pointOf, pointText } from './point.ts';
 import type { RewindCommand, RewindHost } from './ports.ts';
 import { Reach } from './reach.ts';
@@ -48,6 +49,9 @@ export interface RewindResult {
 const DATABASES_MIN = 16;
 const WAYS_ON = "'rewind ADDRESS --continue' finishes it, and 'rewind ADDRESS --abort' undoes it";
 const AFTER_WHOLE = `If clients are still kept out, ${WAYS_ON}.`;
+const DURING_WHOLE =
+  'Clients get LOADING until it has finished. All writes since that time are undone, also those that come before you confirm.';
+const NOTHING = 'Nothing to do.';
 
 /** One run of the tool. */
 export class Rewind {
@@ -83,14 +87,14 @@ export class Rewind {
 
   *#plan(): Task<RewindPlan> {
     const job = this.#job;
-    const { until, match, missingOnly = false } = this.#command;
+    const { until } = this.#command;
     const shards = yield* job.target.shards();
     requireSupport(shards);
     const begun = unfinishedOf(shards);
     const open = () => Reach.open(job, this.#host.scratch, shards);
     if (until === 'list') return yield* list(yield* open(), begun);
-    const isWhole = match === undefined && !missingOnly;
-    if (begun !== null && !isWhole) refuse(`a rewind is under way: ${WAYS_ON}`);
+    const chosen = isWhole(this.#command) ? null : new ChosenKeys(this.#command);
+    if (begun !== null && chosen !== null) refuse(`a rewind is under way: ${WAYS_ON}`);
     if (begun !== null) return yield* this.#planRest(shards, begun, open);
     if (typeof until === 'string')
       return { lines: ['Nothing to do: no rewind is under way.'], steps: [], start: null };
@@ -98,58 +102,40 @@ export class Rewind {
     this.#untilMs ??= 'atMs' in until ? until.atMs : reach.nowMs - until.agoMs;
     const untilMs = this.#untilMs;
     const goal = 'atMs' in until ? until : { atMs: untilMs, isRelative: true };
-    const parts = yield* this.#past(reach, goal);
+    const parts = yield* this.#past(reach, goal, chosen);
     const point = pointOf(
       untilMs,
       parts.map(({ source }) => source),
     );
     const { positions } = point;
-    const scope = scopeOf(match, missingOnly);
-    const difference = yield* compare(job, shards, parts, scope, this.#host.namesBytesMax);
-    const { returning, changing, going, expired, counts } = difference;
-    const steps = [
-      { untilMs, ...(positions && { positions }), returning, changing, going, expired },
-    ];
-    const lines = summaryOf(point, match, difference);
-    if (returning + changing + going === 0)
-      return { lines: [...lines, 'Nothing to do.'], steps, start: null };
-    if (isWhole) {
-      yield* requireRoom(job, shards, parts, counts);
-      lines.push(
-        'Clients get LOADING until it has finished. All writes since that time are undone, also those that come before you confirm.',
-      );
-      return {
-        lines,
-        steps,
-        ...whole(
-          new WholeRewind(
-            job,
-            parts,
-            counts,
-            { untilMs, positions, agoMs: 'agoMs' in until ? until.agoMs : 0 },
-            null,
-          ),
-          point,
-        ),
-      };
+    const time = pointText(point);
+    const describe = (changes: ChangePlan, remarks: readonly string[]) => ({
+      lines: [...summaryOf(time, this.#command, changes, parts), ...remarks],
+      steps: [{ untilMs, ...(positions && { positions }), ...changes.facts }],
+    });
+    if (chosen === null) {
+      const { changes, counts } = yield* compareAll(job, parts);
+      if (changes.isEmpty) return { ...describe(changes, [NOTHING]), start: null };
+      yield* requireRoom(job, shards, parts);
+      const source = { untilMs, positions, agoMs: 'agoMs' in until ? until.agoMs : 0 };
+      const rewind = new WholeRewind(job, parts, counts, source, null);
+      return { ...describe(changes, [DURING_WHOLE]), ...whole(rewind, point) };
     }
-    const start = function* (signal: StopSignal): Task<RewindResult> {
-      yield* rewindKeys(job, signal, parts, difference, missingOnly);
-      return {
-        text: `The ${missingOnly ? 'missing' : 'matching'} keys have their data of ${pointText(point)}`,
-        untilMs,
-      };
-    };
-    lines.push('Clients keep working meanwhile.');
+    const rewind = new PartialRewind(job, parts, chosen, time);
+    const { changes, remarks, hasWork } = yield* rewind.plan();
+    if (!hasWork) return { ...describe(changes, [NOTHING]), start: null };
+    const subject = `The ${chosen.scope.missingOnly ? 'missing' : 'matching'} keys`;
     return {
-      lines,
-      steps,
-      start,
-      afterStop: `The same command with --until ${pointText(point)} continues.`,
+      ...describe(changes, [...remarks, 'Clients keep working meanwhile.']),
+      *start(signal) {
+        yield* rewind.run(signal);
+        return { text: `${subject} have their data of ${time}`, untilMs };
+      },
+      afterStop: `The same command with --until ${time} continues.`,
     };
   }
 
-  *#past(reach: Reach, goal: Goal): Task<PastPart[]> {
+  *#past(reach: Reach, goal: Goal, chosen: ChosenKeys | null = null): Task<PastPart[]> {
     const found = yield* reach.find(goal);
     const numbers = (yield* this.#job.target.nodes()).map(({ report }) => report?.databases ?? 0);
     const databases = Math.max(DATABASES_MIN, ...numbers);
@@ -157,7 +143,7 @@ export class Rewind {
       this.#job.output.step(
         `Load the history of slots ${briefly(source.slots)} from ${nameOf(source.files.server)}`,
       );
-      return replayPart(this.#host, source, databases);
+      return replayPart(this.#host, source, databases, chosen);
     });
   }
 
@@ -204,11 +190,10 @@ export class Rewind {
     const point: Point = until === 'abort' ? { atMs: begun.undoMs } : wanted;
     const { atMs: untilMs, positions } = point;
     const parts = yield* this.#past(yield* open(), point);
-    const counts = new Uint32Array(SLOT_COUNT);
-    let keys = 0;
-    for (const part of parts) for (const batch of keysOf(part, counts)) keys += batch.length;
+    const counts = countKeys(parts);
+    const keys = counts.reduce((sum, one) => sum + one, 0);
     const isSame = isBegun(point);
-    if (!isSame && until !== 'abort') yield* requireRoom(job, shards, parts, counts);
+    if (!isSame && until !== 'abort') yield* requireRoom(job, shards, parts);
     const verb = isSame ? 'Continue' : until === 'abort' ? 'Undo' : 'Replace';
     const line = `${verb} ${subject}: the cluster gets the ${count(keys, 'key')} of ${pointText(point)}.`;
     return {
@@ -256,22 +241,19 @@ function requireSupport(shards: readonly Shard[]): void {
   }
 }
 
-function scopeOf(text: string | undefined, missingOnly: boolean): Scope {
-  if (text === undefined) return { match: null, missingOnly };
-  const pattern = new GlobPattern(new TextEncoder().encode(text));
-  return { match: { text, matches: (key) => pattern.matches(key) }, missingOnly };
-}
-
 function summaryOf(
-  point: Point,
-  match: string | undefined,
-  { returning, changing, going, expired }: Difference,
+  time: string,
+  { match, database }: Scope,
+  changes: ChangePlan,
+  parts: readonly PastPart[],
 ): string[] {
-  const scope = match === undefined ? '' : ` for the keys that match ${JSON.stringify(match)}`;
+  const keys = match === undefined ? '' : ` for the keys that match ${JSON.stringify(match)}`;
+  const place = database === undefined ? '' : ` in database ${database}`;
   return [
-    `Going back to ${pointText(point)}${scope}: ${count(returning, 'key')} would return, ${changing} change and ${going} go.`,
-    ...(expired > 0
-      ? [`${count(expired, 'key')} of that time expired since, and will not return.`]
+    `Going back to ${time}${keys}${place}: ${changes.summary}`,
+    ...changes.omissions('of that time'),
+    ...(parts.some(({ isRestoring }) => isRestoring)
+      ? ['A restore was unfinished at that time, so its data may be incomplete.']
       : []),
   ];
 }

@@ -5,6 +5,7 @@
 // 3. Each shard is emptied, and loads its keys of the past.
 // 4. The shards serve clients again.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
 import { latin1Bytes } from '@slotmesh/resp/internal';
 import { keyCountOf } from '@slotmesh/slot-migration';
 import {
@@ -14,6 +15,7 @@ import {
   type RewindSource,
   rewindOf,
 } from '@slotmesh/slot-migration/internal';
+import { memoryOf, noRoomText, sumOver } from '../backup/room.ts';
 import { all, Disruption, ImportError, refuse, retry } from '../import/errors.ts';
 import { EMPTY_RDB } from '../import/file/file-source.ts';
 import { finish, type Job, REPLICAS_MS_MAX } from '../import/job.ts';
@@ -63,12 +65,11 @@ function* clocksOf({ target }: Job): Task<number[]> {
   );
 }
 
-/** `counts`: the keys of the past in each slot. @throws ImportError */
+/** @throws ImportError */
 export function* requireRoom(
   job: Job,
   shards: readonly Shard[],
   parts: readonly PastPart[],
-  counts: Uint32Array,
 ): Task<void> {
   const clocks = yield* clocksOf(job);
   if (Math.max(...clocks) - Math.min(...clocks) > CLOCK_GAP_MS_MAX)
@@ -78,8 +79,8 @@ export function* requireRoom(
       parts.reduce(
         (sum, part) =>
           sum +
-          (bytesOf(part) * keysIn(part.slots.intersection(shard.slots), counts)) /
-            (keysIn(part.slots, counts) || 1),
+          (bytesOf(part) * sumOver(part.slots.intersection(shard.slots), part.slotBytes)) /
+            (sumOver(SlotSet.ALL, part.slotBytes) || 1),
         0,
       );
     const memoryBytes = sumOf((part) => part.memoryBytes);
@@ -89,13 +90,9 @@ export function* requireRoom(
       report ? { node: id, ...report } : [],
     );
     for (const server of [shard, ...replicas]) {
-      const limit =
-        Number(server.info.get('maxmemory')) || Number(server.info.get('total_system_memory'));
-      if (limit > 0 && memoryBytes > MEMORY_SLACK * limit + 1e6) {
-        refuse(
-          `${nameOf(server)} would get ${megabytes(memoryBytes)}, and has memory for ${megabytes(limit)}. Nothing was changed`,
-        );
-      }
+      const { limitBytes } = memoryOf(server.info);
+      if (memoryBytes > MEMORY_SLACK * limitBytes + 1e6)
+        refuse(`${noRoomText(nameOf(server), memoryBytes, limitBytes)}. Nothing was changed`);
       const { freeBytes } = yield* listFiles(job, server);
       if (freeBytes !== null && freeBytes < diskBytes) {
         refuse(
@@ -104,12 +101,6 @@ export function* requireRoom(
       }
     }
   }
-}
-
-function keysIn(slots: Iterable<number>, counts: Uint32Array): number {
-  let sum = 0;
-  for (const slot of slots) sum += counts[slot];
-  return sum;
 }
 
 /** Only while all shards have their former data. */
@@ -251,7 +242,7 @@ export class WholeRewind {
         this.#isCurrent(shard) && shard.record.parts.every(({ position }) => position !== null);
       if (!isLoaded)
         throw new Disruption(`${nameOf(shard)} has lost a part of the data in a failover`);
-      const [found, wanted] = [keyCountOf(shard.info), keysIn(shard.slots, this.#counts)];
+      const [found, wanted] = [keyCountOf(shard.info), sumOver(shard.slots, this.#counts)];
       if (found !== wanted)
         throw new ImportError(
           'DATA_DIFFER',

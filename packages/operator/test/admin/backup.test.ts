@@ -4,6 +4,9 @@ import { SyncAnswer } from '../../src/backup/sync-answer.ts';
 import { Folder } from './folder.ts';
 import { Killed, LIBRARY, Site } from './site.ts';
 
+/** Each run has another one, so a change with it would be new for ever. */
+const RUN_ID = /[0-9a-f]{8}-\d+(-\d*)?/g;
+
 /** Returns the keys. */
 function writeEveryType(site: Site): string[] {
   const lines = [
@@ -86,7 +89,7 @@ it('restores every type into another shape, wherever backup and restore are kill
   target.onRequest = () => {
     // After the position is deleted, the restore is complete.
     const kill = target.onChange;
-    target.onChange = (change) => change.includes(' DEL ') || kill(change);
+    target.onChange = (change) => change.includes(' DEL ') || kill(change.replaceAll(RUN_ID, ''));
     target.onRequest = () => undefined;
   };
   expect(target.operateWithKills({ name: 'restore', folder }).length).toBeGreaterThan(20);
@@ -112,7 +115,7 @@ it('sends large keys in parts, and repeats one that was cut off', () => {
   const target = Site.formed(1);
   const changes: string[] = [];
   target.onChange = (change) => {
-    if (changes.push(change.split(' ')[1]) > 0 && change.includes('list element 8000')) {
+    if (changes.push(change.split(' ')[1]) > 0 && change.includes(' element 8000')) {
       target.onChange = (later) => changes.push(later.split(' ')[1]);
       throw new Killed();
     }
@@ -193,7 +196,7 @@ describe('restore looks up what it has written', () => {
     const { command, target, other } = sites();
     // The position has to cover keys of the other node.
     target.onChange = (change) => {
-      if (change.includes('slotmesh:restore') && keyCountOf(target, [other]) > 0)
+      if (change.includes(' SET slotmesh:restore ') && keyCountOf(target, [other]) > 0)
         throw new Killed();
     };
     expect(() => target.operate(command)).toThrow(Killed);

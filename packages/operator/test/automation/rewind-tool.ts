@@ -12,22 +12,23 @@ import { ToolProcess } from '../import/tool-process.ts';
 
 let runCount = 0;
 
-/** `dies` gets each step of CLUSTER IMPORT that is sent. If it is true, the tool sends nothing more, and `Killed` is thrown. */
+/** `dies` gets each step of CLUSTER IMPORT that is sent. If it is true, the tool sends nothing more, and `Killed` is thrown. `diesAt` does that after a command. */
 export function rewind(
   site: Site,
   {
-    namesBytesMax = Infinity,
     onSent,
+    diesAt,
+    signal = new StopSignal(),
     ...command
-  }: RewindCommand & { namesBytesMax?: number; onSent?: ToolProcess['onSent'] },
+  }: RewindCommand & { onSent?: ToolProcess['onSent']; diesAt?: string; signal?: StopSignal },
   dies: (step: string) => boolean = () => false,
 ): RewindResult | null {
   const files = new Map<string, Uint8Array>();
   const tool = new ToolProcess(site);
   tool.onSent = (sent, host) => {
-    const [, second, step] = sent;
+    const [name, second, step] = sent;
     onSent?.(sent, host);
-    tool.isDead ||= second === 'IMPORT' && dies(String(step));
+    tool.isDead ||= name === diesAt || (second === 'IMPORT' && dies(String(step)));
   };
   const job = new Rewind(command, {
     time: tool.time,
@@ -35,7 +36,6 @@ export function rewind(
     output: { step: () => undefined, note: () => undefined, status: () => undefined },
     uniqueId: () => `run-${runCount++}`,
     replay: replayData,
-    namesBytesMax,
     scratch: {
       append: (name, bytes) =>
         files.set(name, Buffer.concat([files.get(name) ?? new Uint8Array(), bytes])),
@@ -48,7 +48,7 @@ export function rewind(
   try {
     const { lines, start } = tool.perform(job.plan(), job);
     site.lines = [...lines];
-    return start && tool.perform(start(new StopSignal()), job);
+    return start && tool.perform(start(signal), job);
   } finally {
     site.servers.advance(50);
     job.close();

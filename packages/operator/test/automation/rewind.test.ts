@@ -423,16 +423,6 @@ describe('a rewind of some keys', () => {
     expect(site.ask('EXISTS', later)).toBe(0);
   });
 
-  it('refuses before any change if their names exceed the memory of the tool', () => {
-    const { site, time } = filled();
-    flush(site);
-    const command = { until: time, missingOnly: true, namesBytesMax: 1000 };
-    expect(() => rewind(site, command)).toThrow(/do not fit into the tool's memory.*--match/);
-    expect(site.ask('DBSIZE')).toBe(0);
-    rewind(site, { ...command, match: 'key 1' });
-    expect(site.ask('GET', 'key 1')).toBe('of key 1');
-  });
-
   it('brings back values of every type, and no key that has expired since', () => {
     const { site, right } = filled();
     site.ask('SADD', 'brief', 'a');

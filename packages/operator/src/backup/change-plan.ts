@@ -1,0 +1,171 @@
+// The one plan of a restore and of both kinds of rewind: what happens to each key of the files, if they are written to this cluster.
+// It keeps counts and no names, except for a few to show. Clients may work meanwhile, so the numbers are those of about now.
+
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import {
+  type ClusterReply,
+  type ClusterTask,
+  keyCountOf,
+  MigrationError,
+} from '@slotmesh/slot-migration';
+import { type ClusterAccess, count } from '@slotmesh/slot-migration/internal';
+import type { LiveNode } from '../admin/survey.ts';
+import type { KeyName } from './key-scan.ts';
+import { writerOf } from './slot-writer.ts';
+
+/** A key of a file. */
+export interface SourceKey extends KeyName {
+  readonly slot: number;
+  /** Unix time at which the key expires, or the last of its fields. Infinite if it stays. */
+  readonly goneAtMs: number;
+  /** The memory that it takes in a node, as far as that is known. */
+  readonly bytes: number;
+  /** Gets the replies to PEXPIRETIME and DUMP. Without it, a key that exists counts as different. */
+  readonly isSame?: (expiry: string, payload: Uint8Array) => boolean;
+}
+
+/** `goes`: the key of the file has expired, and the cluster has another one of that name. `skipped`: with `missingOnly`. */
+export type Fate = 'returns' | 'changes' | 'stays' | 'skipped' | 'expired' | 'goes';
+
+type Writer = ReturnType<typeof writerOf>;
+
+const NAMES_SHOWN = 10;
+const NAMES_KEPT = 1000;
+const NAME_BYTES_SHOWN = 200;
+
+export function timeMsOf({ report }: LiveNode): number {
+  return Number(report.info.get('server_time_usec') ?? 0) / 1000;
+}
+
+export function keysAt(primaries: readonly LiveNode[]): number {
+  return primaries.reduce((sum, { report }) => sum + keyCountOf(report.info), 0);
+}
+
+export class ChangePlan {
+  returning = 0;
+  changing = 0;
+  /** The caller adds the keys that the files lack, if it deletes them. */
+  going = 0;
+  staying = 0;
+  /** With `missingOnly`: keys that exist with another value. */
+  skipped = 0;
+  expired = 0;
+  /** The first of the skipped keys, as text. */
+  readonly skippedKeys: string[] = [];
+  /** By slot: the memory of the keys that return or change. */
+  readonly addedBytes: Float64Array = new Float64Array(SLOT_COUNT);
+  readonly #missingOnly: boolean;
+  /** Null if the cluster is empty, so that no key has to be looked up. */
+  readonly #send: Writer | null;
+  /** By slot: the time of its owner. */
+  readonly #clocks = new Float64Array(SLOT_COUNT);
+
+  /** @throws MigrationError if a slot has no owner */
+  constructor(cluster: ClusterAccess, primaries: readonly LiveNode[], missingOnly: boolean) {
+    this.#missingOnly = missingOnly;
+    this.#send = keysAt(primaries) === 0 ? null : writerOf(cluster, primaries);
+    for (const primary of primaries) {
+      const nowMs = timeMsOf(primary);
+      for (const slot of primary.slots) this.#clocks[slot] = nowMs;
+    }
+  }
+
+  get isEmpty(): boolean {
+    return this.returning + this.changing + this.going === 0;
+  }
+
+  /** For programs. */
+  get facts(): object {
+    const { returning, changing, going, expired, skipped, skippedKeys } = this;
+    return { returning, changing, going, expired, ...(skipped > 0 && { skipped, skippedKeys }) };
+  }
+
+  get summary(): string {
+    return `${count(this.returning, 'key')} would return, ${this.changing} change and ${this.going} go.`;
+  }
+
+  /** Sentences about the keys that are left out. `origin` says where they are from, such as `of the backup`. */
+  omissions(origin: string): string[] {
+    const { expired, skipped, skippedKeys } = this;
+    const lines: string[] = [];
+    if (expired > 0)
+      lines.push(`${count(expired, 'key')} ${origin} expired since, and will not return.`);
+    if (skipped > 0) {
+      const more = skipped > NAMES_SHOWN ? `, and ${skipped - NAMES_SHOWN} more` : '';
+      const names = skippedKeys.slice(0, NAMES_SHOWN).join(', ') + more;
+      const reason = skipped === 1 ? 'it exists' : 'they exist';
+      lines.push(
+        `--missing-only skips ${count(skipped, 'key')} ${origin}, because ${reason} again with newer writes: ${names}.`,
+      );
+    }
+    return lines;
+  }
+
+  /** Counts the next keys of the files. @throws MigrationError */
+  *add(
+    keys: readonly SourceKey[],
+    decided?: (key: SourceKey, fate: Fate) => void,
+  ): ClusterTask<void> {
+    const states = this.#send && (yield* this.#lookUp(this.#send, keys));
+    for (let i = 0; i < keys.length; i++) {
+      const fate = this.#count(keys[i], states?.[i] ?? 'missing');
+      decided?.(keys[i], fate);
+    }
+  }
+
+  *#lookUp(send: Writer, keys: readonly SourceKey[]): ClusterTask<State[]> {
+    const ask = (name: string, some: readonly SourceKey[]) =>
+      send(some.map(({ slot, database, key }) => ({ slot, database, command: [name, key] })));
+    if (keys[0]?.isSame === undefined)
+      return (yield* ask('EXISTS', keys)).map((reply) => (reply === 0 ? 'missing' : 'other'));
+    const expiries = (yield* ask('PEXPIRETIME', keys)).map(String);
+    const present = keys.filter((_, i) => expiries[i] !== '-2');
+    let payloads: ClusterReply[] = [];
+    try {
+      payloads = yield* ask('DUMP', present);
+    } catch (error) {
+      // These values stay in any case. They only decide which keys the plan names.
+      if (!(this.#missingOnly && error instanceof MigrationError) || error.isPassing) throw error;
+    }
+    let next = 0;
+    return keys.map(({ isSame }, i) => {
+      const payload = expiries[i] === '-2' ? null : payloads[next++];
+      if (payload === null) return 'missing';
+      return payload instanceof Uint8Array && isSame?.(expiries[i], payload) ? 'same' : 'other';
+    });
+  }
+
+  #count(key: SourceKey, state: State): Fate {
+    if (key.goneAtMs <= this.#clocks[key.slot]) {
+      this.expired++;
+      if (state === 'missing' || this.#missingOnly) return 'expired';
+      this.going++;
+      return 'goes';
+    }
+    if (state === 'same') {
+      this.staying++;
+      return 'stays';
+    }
+    if (state === 'other' && this.#missingOnly) {
+      if (++this.skipped <= NAMES_KEPT) this.skippedKeys.push(nameText(key));
+      return 'skipped';
+    }
+    this.addedBytes[key.slot] += key.bytes;
+    if (state === 'missing') this.returning++;
+    else this.changing++;
+    return state === 'missing' ? 'returns' : 'changes';
+  }
+}
+
+/** What the cluster has under the name of a key. */
+type State = 'missing' | 'same' | 'other';
+
+/** As redis-cli shows and reads it, so that two names never look alike. */
+function nameText({ database, key }: KeyName): string {
+  const characters = [...key.subarray(0, NAME_BYTES_SHOWN)].map((byte) => {
+    if (byte < 0x20 || byte > 0x7e) return `\\x${byte.toString(16).padStart(2, '0')}`;
+    return (byte === 0x22 || byte === 0x5c ? '\\' : '') + String.fromCharCode(byte);
+  });
+  const rest = key.length > NAME_BYTES_SHOWN ? '...' : '';
+  return `"${characters.join('')}"${rest}${database === 0 ? '' : ` in database ${database}`}`;
+}

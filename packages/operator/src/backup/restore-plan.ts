@@ -1,0 +1,46 @@
+// Applies the plan of change-plan.ts to the files of a backup. Any server may load them, so only a lower bound of their memory is known.
+
+import { type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
+import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
+import type { LiveNode } from '../admin/survey.ts';
+import { ChangePlan } from './change-plan.ts';
+import { expectedKeys } from './expected-keys.ts';
+import type { MemoryLimit } from './headroom.ts';
+import type { BackupFolder, ShardBackup } from './manifest.ts';
+import { memoryOf, noRoomText, sumOver } from './room.ts';
+
+/** @throws MigrationError */
+export function* planRestore(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+  { folder, shards }: { readonly folder: BackupFolder; readonly shards: readonly ShardBackup[] },
+  missingOnly: boolean,
+): ClusterTask<ChangePlan> {
+  const plan = new ChangePlan(cluster, primaries, missingOnly);
+  for (const { file, slots } of shards) {
+    for (const keys of expectedKeys(folder.read(file), slots)) yield* plan.add(keys);
+  }
+  return plan;
+}
+
+/**
+ * Refuses only what cannot fit. `raised`: the limits that stores get during a restore. `isResumed`: an earlier run may have left a part
+ * of a value. @throws MigrationError `TARGET_OUT_OF_MEMORY`
+ */
+export function requireRoom(
+  primaries: readonly LiveNode[],
+  plan: ChangePlan,
+  raised: readonly MemoryLimit[],
+  isResumed: boolean,
+): void {
+  const mayFree = isResumed || plan.changing + plan.going > 0;
+  for (const { id, name, slots, report } of primaries) {
+    const { limitBytes, keptBytes } = memoryOf(report.info);
+    const limit = raised.find(({ node }) => node === id)?.raised ?? limitBytes;
+    const roomBytes = limit - (mayFree ? 0 : keptBytes);
+    const neededBytes = sumOver(slots, plan.addedBytes);
+    if (neededBytes === 0 || neededBytes <= roomBytes) continue;
+    const message = `${noRoomText(name, neededBytes, roomBytes)}. Nothing was changed: raise its maxmemory, and run the same command again`;
+    throw new MigrationError('TARGET_OUT_OF_MEMORY', message);
+  }
+}

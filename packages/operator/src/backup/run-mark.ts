@@ -1,0 +1,194 @@
+// The mark of one run of a restore, or of a rewind of some keys. It gives the run staging keys of its own, and lets `check` and the
+// next run find what a killed run has left.
+//
+// A run cannot know whether another one was killed or is only slow. So it takes over from every run with the same scope:
+// 1. It deletes the field `ID active` of the other run. A full node allows that.
+// 2. It deletes the staging keys of the other run.
+// 3. It deletes the field `ID`, which describes the other run.
+// A run looks for its own `ID active` before it renames a value of several pieces, so it never publishes what step 2 has cut short.
+
+import { keySlot } from '@slotmesh/crc16-slots';
+import { fieldsOf, infoOf, textOf } from '@slotmesh/resp/internal';
+import { type ClusterReply, type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
+import type { ClusterAccess, Command } from '@slotmesh/slot-migration/internal';
+import { isLive, type LiveNode, ownersOf, survey } from '../admin/survey.ts';
+import { type KeyName, scanKeys } from './key-scan.ts';
+import { writerOf } from './slot-writer.ts';
+import { POSITION_SLOT, RUNS_KEY, stagingKeyOf, stagingPrefixOf } from './staging.ts';
+
+/** What the mark of a run says. */
+export interface RunDescription {
+  /** Which keys it writes. */
+  readonly scope: string;
+  /** Its command line, for operators. */
+  readonly command: string;
+}
+
+export const RESTORE_SCOPE = 'restore';
+export const TAKEN_OVER: string = `another run of this command has taken over, or the key ${RUNS_KEY} was deleted or evicted`;
+export const LIST_RUNS: readonly string[] = ['HGETALL', RUNS_KEY];
+
+/** The runs by their ids, from the reply to {@link LIST_RUNS}. */
+export function runsOf(reply: ClusterReply): Map<string, RunDescription> {
+  const runs = new Map<string, RunDescription>();
+  for (const [id, value] of fieldsOf(reply)) {
+    try {
+      const { scope, command } = JSON.parse(textOf(value));
+      if (typeof scope === 'string' && typeof command === 'string')
+        runs.set(id, { scope, command });
+    } catch {
+      // The field describes no run.
+    }
+  }
+  return runs;
+}
+
+export class RunMark {
+  readonly #description: RunDescription;
+  /** Null until the run has entered. */
+  #id: string | null = null;
+  /** The process that has acknowledged the mark. Null while the run has none. */
+  #keeper: string | null = null;
+  #hasStaged = false;
+
+  constructor(description: RunDescription) {
+    this.#description = description;
+  }
+
+  get isEntered(): boolean {
+    return this.#keeper !== null;
+  }
+
+  readonly stagingKeyOf = (slot: number): Uint8Array => {
+    this.#hasStaged = true;
+    return stagingKeyOf(slot, stagingPrefixOf(this.#id as string));
+  };
+
+  /** The staging keys of other runs with this scope. Null if there is no such run. Changes nothing. */
+  *leftovers(
+    cluster: ClusterAccess,
+    primaries: readonly LiveNode[],
+  ): ClusterTask<KeyName[] | null> {
+    const others = yield* this.#others(cluster, primaries);
+    return others.length === 0 ? null : yield* stagedBy(cluster, primaries, others);
+  }
+
+  /** Returns whether there was another run with this scope. */
+  *takeOver(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
+    const others = yield* this.#others(cluster, primaries);
+    if (others.length > 0) yield* remove(cluster, primaries, others, true);
+    return others.length > 0;
+  }
+
+  /** Begins an attempt. Returns false if the run has lost its mark, and must end. */
+  *enter(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
+    const owner = primaries.find(({ slots }) => slots.has(POSITION_SLOT));
+    const keeper = owner?.report.info.get('run_id') ?? '';
+    // Without durable writes, another process may never have got the mark.
+    if (keeper === this.#keeper) return yield* this.#isActive(cluster, primaries);
+    this.#id ??= uniqueIdOf(primaries[0]);
+    const fields = [this.#id, JSON.stringify(this.#description), activeField(this.#id), '1'];
+    yield* onRuns(cluster, primaries, ['HSET', RUNS_KEY, ...fields]);
+    this.#keeper = keeper;
+    return true;
+  }
+
+  /** @throws MigrationError that passes, so that the next attempt's {@link enter} decides */
+  *requireActive(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    if (this.isEntered && !(yield* this.#isActive(cluster, primaries))) {
+      throw new MigrationError('TOPOLOGY_CHANGED', 'the mark of this run is gone');
+    }
+  }
+
+  /** @throws MigrationError that passes, if a staged value may have lost a piece since `primaries` were surveyed */
+  *requireIntact(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    for (const { id, name, report } of primaries) {
+      const [reply] = yield* cluster.command(id, [['INFO', 'server']]);
+      if (infoOf(reply).get('run_id') !== report.info.get('run_id'))
+        throw new MigrationError('TOPOLOGY_CHANGED', `${name} has restarted`);
+    }
+    yield* this.requireActive(cluster, primaries);
+  }
+
+  /** The run has renamed all that it has staged. */
+  *leave(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    this.#keeper = null;
+    if (this.#id !== null) yield* remove(cluster, primaries, [this.#id], false);
+    this.#hasStaged = false;
+  }
+
+  /** The run ends early. If the cluster does not let it clean up, the mark stays for the next run. */
+  *abandon(cluster: ClusterAccess): ClusterTask<void> {
+    if (this.#id === null) return;
+    this.#keeper = null;
+    try {
+      const primaries = ownersOf((yield* survey(cluster)).filter(isLive));
+      yield* remove(cluster, primaries, [this.#id], this.#hasStaged);
+    } catch (error) {
+      if (!(error instanceof MigrationError)) throw error;
+    }
+  }
+
+  *#isActive(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
+    const command = ['HEXISTS', RUNS_KEY, activeField(this.#id as string)];
+    return (yield* onRuns(cluster, primaries, command)) === 1;
+  }
+
+  *#others(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<string[]> {
+    return [...runsOf(yield* onRuns(cluster, primaries, LIST_RUNS))]
+      .filter(([id, { scope }]) => id !== this.#id && scope === this.#description.scope)
+      .map(([id]) => id);
+  }
+}
+
+function activeField(id: string): string {
+  return `${id} active`;
+}
+
+/** No two answers to INFO have the same process, time and count of commands. */
+function uniqueIdOf({ report: { info } }: LiveNode): string {
+  const numbers = ['server_time_usec', 'total_commands_processed'].map((name) => info.get(name));
+  return [info.get('run_id')?.slice(0, 8), ...numbers].map((part) => part ?? 0).join('-');
+}
+
+function* onRuns(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+  command: Command,
+): ClusterTask<ClusterReply> {
+  return (yield* writerOf(cluster, primaries)([{ slot: POSITION_SLOT, database: 0, command }]))[0];
+}
+
+function* stagedBy(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+  ids: readonly string[],
+): ClusterTask<KeyName[]> {
+  const names: KeyName[] = [];
+  for (const id of ids) {
+    const pattern = `${stagingPrefixOf(id)}{???}`;
+    yield* scanKeys(cluster, primaries, { pattern }, (name) => names.push(name));
+  }
+  return names;
+}
+
+function* remove(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+  ids: readonly string[],
+  mayHaveStaged: boolean,
+): ClusterTask<void> {
+  if (mayHaveStaged) {
+    yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids.map(activeField)]);
+    const names = yield* stagedBy(cluster, primaries, ids);
+    const send = writerOf(cluster, primaries);
+    yield* send(
+      names.map(({ database, key }) => ({
+        slot: keySlot(key),
+        database,
+        command: ['UNLINK', key],
+      })),
+    );
+  }
+  yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids, ...ids.map(activeField)]);
+}
