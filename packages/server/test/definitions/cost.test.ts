@@ -66,6 +66,15 @@ it('a change costs no more beside 5,000 users than beside ten', () => {
   expect(many.diskBytes).toBeLessThan(few.diskBytes);
 });
 
+it('a node that joins gets each user once, and sends none back', () => {
+  const site = siteWith(5000, 1);
+  const receive = vi.spyOn(Exchange.prototype, 'receive');
+  site.meet(3);
+  site.advance(SETTLE_MS);
+  const batches = receive.mock.calls.flatMap(([, , one]) => (one.kind === 'entries' ? [one] : []));
+  expect(batches.flatMap(({ entries }) => entries)).toHaveLength(5000);
+});
+
 it('a deletion does not sort all remembered deletions', () => {
   let id = 0;
   const table = new EntryTable(() => ++id);

@@ -72,8 +72,11 @@ export class Exchange {
   readonly #send: Send;
   #peers = new Map<string, Peer>();
   #fetch: Fetch | null = null;
-  /** The digest of the saved table. */
+  /** The digest of a saved table, which members are told. It is that of `#latest`, except during a fetch of several batches. */
   #saved: string;
+  #latest: TableMark;
+  /** The revision after the last batch of such a fetch. */
+  #fetchedRevision = 0;
   /** The revisions of the latest saved tables by their digests, the oldest first. */
   readonly #revisions = new Map<string, number>();
 
@@ -82,6 +85,7 @@ export class Exchange {
     this.#table = table;
     this.#send = send;
     this.#saved = table.digest;
+    this.#latest = table.mark;
     this.#revisions.set(table.digest, table.revision);
   }
 
@@ -114,7 +118,14 @@ export class Exchange {
       const [oldest] = this.#revisions.keys();
       this.#revisions.delete(oldest);
     }
-    if (digest === this.#saved) return;
+    this.#latest = { digest, revision };
+    this.#announce();
+  }
+
+  /** Members do not know the digest of a half-fetched table, so they would fetch their own entries back. */
+  #announce(): void {
+    const { digest, revision } = this.#latest;
+    if (digest === this.#saved || this.#fetch?.from || revision < this.#fetchedRevision) return;
     this.#saved = digest;
     for (const peer of this.#peers.values()) peer.nextAskMs = Number.NEGATIVE_INFINITY;
   }
@@ -128,6 +139,7 @@ export class Exchange {
     this.#peers = new Map(members.map((id) => [id, this.#peerOf(id)]));
     const running = this.#fetch;
     if (running !== null && nowMs - running.sentMs >= REPLY_MS_MAX) this.#abandonFetch(running);
+    this.#announce();
     const refreshMs = Math.max(REFRESH_MS, REFRESH_MS_PER_MEMBER * members.length);
     for (const [member, peer] of this.#peers) {
       if (!isReachable(member)) peer.knows = null;
@@ -256,6 +268,7 @@ export class Exchange {
   ): void {
     const running = this.#fetch;
     if (running?.member !== member || running.from !== from || running.since !== since) return;
+    if (from !== '' || next !== null) this.#fetchedRevision = this.#table.revision;
     if (next !== null) {
       this.#request({ ...running, from: next, sentMs: nowMs });
       return;
