@@ -1,6 +1,6 @@
 // Applies the plan of change-plan.ts to the files of a backup. Any server may load them, so only a lower bound of their memory is known.
 
-import { type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
+import { type ClusterTask, keyCountOf, MigrationError } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
 import { ChangePlan } from './change-plan.ts';
@@ -37,7 +37,10 @@ export function requireRoom(
   for (const { id, name, slots, report } of primaries) {
     const { limitBytes, keptBytes } = memoryOf(report.info);
     const limit = raised.find(({ node }) => node === id)?.raised ?? limitBytes;
-    const roomBytes = limit - (mayFree ? 0 : keptBytes);
+    // After a flush, the memory of the former keys is freed in the background.
+    const isFreeing =
+      keyCountOf(report.info) === 0 || Number(report.info.get('lazyfree_pending_objects')) > 0;
+    const roomBytes = limit - (mayFree || isFreeing ? 0 : keptBytes);
     const neededBytes = sumOver(slots, plan.addedBytes);
     if (neededBytes === 0 || neededBytes <= roomBytes) continue;
     const message = `${noRoomText(name, neededBytes, roomBytes)}. Nothing was changed: raise its maxmemory, and run the same command again`;

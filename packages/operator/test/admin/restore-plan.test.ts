@@ -59,6 +59,17 @@ it('refuses a backup that cannot fit before any change', () => {
   expect(target.ask('DBSIZE')).toBe(0);
 });
 
+it('does not count the memory that a flushed node is still freeing', () => {
+  const command = backupOf((site) => void site.fill(3));
+  const target = Site.formed(1, 0, { maxmemory: '3mb' });
+  target.answer = ({ command: words }) => {
+    if (words[0] !== 'INFO') return undefined;
+    const info = String(target.call(0, ...(words as string[])));
+    return new TextEncoder().encode(info.replace(/used_memory:\d+/, 'used_memory:9000000'));
+  };
+  expect(target.operate(command)?.outcome).toBe('done');
+});
+
 it("leaves out the tools' own keys of a backup", () => {
   const command = backupOf((site) => {
     site.ask('RPUSH', keyForSlot(1, 'slotmesh:restore:0a1b2c3d-17-4:'), 'piece');
