@@ -68,7 +68,7 @@ function* settle(host: BrokenLinkHost, link: BrokenLink): Task<void> {
 function* stateOf({ health }: BrokenLinkHost, link: BrokenLink): Task<NodeState> {
   const { node, silentSinceMs, closing } = link;
   if (silentSinceMs === null) return 'answering';
-  const isGone = closing === 'none' && health.stateInSilence(node, silentSinceMs) === 'silent';
+  const isGone = closing === 'none' && health.hasStayedSilent(node, silentSinceMs);
   if (!isGone) yield* health.probed(node);
   return health.stateInSilence(node, silentSinceMs) ?? health.stateOf(node);
 }

@@ -22,6 +22,8 @@ interface Health {
   askedMs: number;
   /** The start of the last probe that has found the node `answering`. */
   answeredMs: number;
+  /** The same for `answering` or `busy`. */
+  heardMs: number;
   /** The start of the first of the last probes that have all found the node `silent`. Null if the last one has not. */
   silentSinceMs: number | null;
   /** Its last reply to OVERDUE. Null if it has given none. */
@@ -76,6 +78,12 @@ export class NodeHealth {
     return answeredMs - sinceMs >= STALL_MS ? 'answering' : state;
   }
 
+  /** Whether the node was probed since that link has stalled, and has answered none of those probes. */
+  hasStayedSilent(node: ClusterNode, sinceMs: number): boolean {
+    const { askedMs, heardMs } = this.#of(node);
+    return askedMs - sinceMs >= STALL_MS && heardMs - sinceMs < STALL_MS;
+  }
+
   /**
    * For a blocked command, whose link is silent by right: for how long since `sinceMs` all probes have found the node silent. Call it at
    * each check, because it also starts those probes.
@@ -116,6 +124,7 @@ export class NodeHealth {
     health.state = state;
     health.askedMs = askedMs;
     if (state === 'answering') health.answeredMs = askedMs;
+    if (state !== 'silent') health.heardMs = askedMs;
     health.silentSinceMs = state === 'silent' ? (health.silentSinceMs ?? askedMs) : null;
     if (state !== 'silent') this.#parts.onAnswered(node);
     for (const resume of waiting) resume();
@@ -150,6 +159,7 @@ export class NodeHealth {
         state: 'silent',
         askedMs: never,
         answeredMs: never,
+        heardMs: never,
         silentSinceMs: null,
         overdue: null,
         waiting: null,
