@@ -40,6 +40,7 @@ export class UnitRunner {
   readonly #keyWaits: KeyWaits;
   /** What the client had before EXEC. It gets them back if it has to wait. */
   #database = 0;
+  #awaitedPosition = 0;
   #transaction: Transaction | null = null;
   #watches: ArgumentQueue | null = null;
   /** What EXEC has answered before its script was paused. */
@@ -61,6 +62,7 @@ export class UnitRunner {
     const flags = command.flags | (session.transaction?.flags ?? 0);
     this.#transaction = session.transaction;
     this.#database = session.database;
+    this.#awaitedPosition = session.awaitedPosition;
     gate.beginUnit(session, command, args);
     // Only a unit that runs while keys move can be made to wait.
     const mayWait = session.transaction !== null && gate.unit.settledKeys !== null;
@@ -107,6 +109,8 @@ export class UnitRunner {
     const { withdrawal, asking } = this.#gate.unit;
     this.#takeReply(session, before);
     session.database = this.#database;
+    // The reply promises no write. A replaced primary completes its file only after a full synchronization.
+    session.awaitedPosition = this.#awaitedPosition;
     if (typeof withdrawal === 'string') this.#answerError(session, withdrawal);
     if (withdrawal === null || typeof withdrawal === 'string' || session.closed) return true;
     session.asking = asking;
