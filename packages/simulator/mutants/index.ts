@@ -21,6 +21,7 @@ import { MEMBERSHIP } from './membership.ts';
 import { MIGRATION } from './migration.ts';
 import { type Mutant, MutantError } from './mutant.ts';
 import { ONE_SERVER } from './one-server.ts';
+import { OPERATOR } from './operator.ts';
 import { READS } from './reads.ts';
 import { RECEIPTS_AND_MESSAGES } from './receipts.ts';
 import { RECOMMENDED } from './recommended.ts';
@@ -60,6 +61,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...AUTOMATION,
   ...YEAR,
   ...RECOMMENDED,
+  ...OPERATOR,
   ...RECEIPTS_AND_MESSAGES,
   ...ONE_SERVER,
   ...IMPORT,

@@ -14,6 +14,7 @@ import type { SimulatedNode } from '../world/simulated-node.ts';
 import { HARD_INCIDENTS } from './hard-incidents.ts';
 import type { Incident, IncidentParts } from './incident.ts';
 import { loseReplies } from './one-server/link-faults.ts';
+import { OPERATOR_INCIDENTS } from './operator/incidents.ts';
 import { rewindAll } from './rewinds.ts';
 import { rollBackFolder } from './rollback.ts';
 import type { Scene } from './scene.ts';
@@ -61,6 +62,7 @@ export const INCIDENTS: readonly Incident[] = [
     play: ({ scene, dice }) => changeWhileAway(scene, dice),
   },
   ...HARD_INCIDENTS,
+  ...OPERATOR_INCIDENTS,
 ];
 
 export function incidentsOf(isCache = false): Incident[] {

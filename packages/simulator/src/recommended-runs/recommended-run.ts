@@ -20,6 +20,7 @@ import { INCIDENTS } from './incidents.ts';
 import { OneServerClients } from './one-server/clients.ts';
 import { LargeReplies } from './one-server/large-replies.ts';
 import { NODE_TIMEOUT_MS } from './one-server/outages.ts';
+import { editFilesAmongFaults, shortHistory } from './operator/among-faults.ts';
 import { rewindSomeKeys } from './rewinds.ts';
 import { Scene } from './scene.ts';
 import { changeSomething, disagreement } from './stored-settings.ts';
@@ -32,6 +33,8 @@ const OPERATION_EVERY_MS = 80;
 const EXPIRY_MS = 3000;
 /** The share of runs in which the operator changes users and settings among the faults, and that in which it rewinds keys. */
 const OPERATOR_CHANCE = 0.5;
+/** The share of runs in which it also revokes users that files have, and adds and removes the flag of the history. */
+const FILES_CHANCE = 0.25;
 const CHANGE_EVERY_MS = 700;
 const HTTP_CHANCE = 0.25;
 /** The share of runs that have large replies among the faults. */
@@ -145,6 +148,8 @@ export class RecommendedRun {
     }
     if (dice.chance(OPERATOR_CHANCE) && !options.cache && options.fill !== 'memory')
       play(world, this.#rewind());
+    const ofFiles = world.dice('edited files');
+    if (ofFiles.chance(FILES_CHANCE)) play(world, editFilesAmongFaults(scene, ofFiles));
   }
 
   *#rewind(): Story {
@@ -170,6 +175,7 @@ export class RecommendedRun {
       return this.#awaitsLargeReplies ? 'a large reply is missing' : null;
     });
     yield scene.eventually('S11', () => disagreement(scene));
+    yield scene.eventually('S17', () => shortHistory(scene));
     yield* this.#filling.fill();
     yield* this.#judgeClients();
     yield* this.#oneServer.pause();

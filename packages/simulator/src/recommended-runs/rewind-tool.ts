@@ -1,6 +1,5 @@
 // One process of `slotmesh rewind`. It is the tool that ships, with its temporary files in memory.
 
-import { VirtualProcess } from '@slotmesh/memory-host';
 import { replayData } from '@slotmesh/memory-host/internal';
 import {
   type ImportAccess,
@@ -8,19 +7,19 @@ import {
   Rewind,
   type RewindCommand,
   type RewindPlan,
+  type RewindResult,
   type Scratch,
   StopSignal,
 } from '@slotmesh/operator/internal';
 import { concatBytes } from '@slotmesh/resp/internal';
 import { MigrationError, NoReply } from '@slotmesh/slot-migration';
 import { ToolWire } from '../import-runs/tool-wire.ts';
-import type { Story } from '../story.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { passwordOf } from '../world/directives.ts';
-import type { Scene } from './scene.ts';
+import { ToolProcess } from './tool-process.ts';
 
-const TOOL_HOST = '10.206.0.1';
+const CHOICE = /(\d{4}-[\d:.T-]+Z)@([\w@-]+)/g;
 
 class MemoryScratch implements Scratch {
   readonly #files = new Map<string, Uint8Array[]>();
@@ -43,14 +42,10 @@ class MemoryScratch implements Scratch {
   }
 }
 
-export class RewindTool {
-  /** `done`, `killed`, or the code of its error. Null while it runs. */
-  ending: string | null = null;
-  /** Its last words. */
-  text = '';
+export class RewindTool extends ToolProcess {
   undoMs: number | undefined;
-  readonly #world: ClusterWorld;
-  readonly #program: VirtualProcess;
+  /** Of its plan, as `--json` prints them. */
+  steps: readonly object[] = [];
 
   /** `sent` gets each step of CLUSTER IMPORT that it sends. */
   constructor(
@@ -59,12 +54,11 @@ export class RewindTool {
     command: RewindCommand,
     sent: (step: string) => void = () => undefined,
   ) {
-    this.#world = world;
-    this.#program = new VirtualProcess(world.time);
-    const print = (text: string): void => world.note('tool', `rewind: ${text}`);
+    super(world, 'rewind');
+    const { print } = this;
     let count = 0;
     const job = new Rewind(command, {
-      time: this.#program,
+      time: this.program,
       cluster: this.#accessTo(address, sent),
       output: { step: print, note: print, status: () => undefined },
       uniqueId: () => `rewind-${world.events}-${count++}`,
@@ -73,49 +67,37 @@ export class RewindTool {
     });
     const failed = (error: unknown): void => {
       if (error instanceof ImportError || error instanceof MigrationError)
-        this.#end(error.code, error.message);
+        this.end(error.code, error.message);
       else world.fail(error);
     };
-    const carryOut = ({ lines, start }: RewindPlan): void => {
-      lines.forEach(print);
-      if (start === null) this.#end('done', lines.join(' '));
-      else {
-        job.run(
-          start(new StopSignal()),
-          ({ text, undoMs }) => {
-            this.undoMs = undoMs;
-            this.#end('done', text);
-          },
-          failed,
-        );
-      }
+    const succeeded = ({ text, undoMs }: RewindResult): void => {
+      this.undoMs = undoMs;
+      this.end('done', text);
     };
-    this.#program.soon(() => job.run(job.plan(), carryOut, failed));
+    const carryOut = ({ lines, steps, start }: RewindPlan): void => {
+      this.steps = steps;
+      lines.forEach(print);
+      if (start === null) this.end('done', lines.join(' '));
+      else this.whenConfirmed(() => job.run(start(new StopSignal()), succeeded, failed));
+    };
+    this.program.soon(() => job.run(job.plan(), carryOut, failed));
   }
 
-  kill(): void {
-    this.#end('killed', '');
-  }
-
-  *ended(scene: Scene): Story {
-    yield scene.eventually('S12', () => (this.ending === null ? 'the rewind does not end' : null));
-  }
-
-  #end(ending: string, text: string): void {
-    if (this.ending !== null) return;
-    this.ending = ending;
-    this.text = text;
-    this.#world.note('tool', `rewind: [${ending}] ${text}`);
-    this.#program.end();
-    this.#world.network.sockets.processEnded(this.#program, TOOL_HOST, true);
+  /** The positions that it has listed for an ambiguous time, as an operator reads them. */
+  get choices(): { atMs: number; positions: string[] }[] {
+    const [, list = ''] = /is ambiguous.*--dry-run(.*)/.exec(this.text) ?? [];
+    return [...list.matchAll(CHOICE)].map(([, time, names]) => ({
+      atMs: Date.parse(time),
+      positions: names.split('@'),
+    }));
   }
 
   #accessTo(address: Place, sent: (step: string) => void): ImportAccess {
-    const [world, program] = [this.#world, this.#program];
+    const { world, program } = this;
     const open: ImportAccess['open'] = (to, timeoutMs, done) => {
       new ToolWire({
         ...{ program, timeoutMs },
-        connect: (handler) => world.network.sockets.connect(program, TOOL_HOST, to, handler),
+        connect: (handler) => this.connect(to, handler),
         sent: ([, second, step]) => second === 'IMPORT' && sent(String(step)),
         opened(wire) {
           if (wire instanceof NoReply) return done(wire);

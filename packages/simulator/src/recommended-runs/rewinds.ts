@@ -18,14 +18,14 @@ const ATTEMPTS_MAX = 12;
 const STEPS = ['BEGIN', 'BEGIN', 'SNAPSHOT', 'LOADED', 'STATE', 'FINISH'];
 
 /** A time that no write so far is after, and that every later write is after, whichever node takes it. */
-function* markTime({ pods }: Scene): Story<number> {
-  const clocks = (): number[] => pods.all.map(({ clockMs }) => clockMs);
+export function* markTime({ pods }: Scene): Story<number> {
+  const clocks = (): number[] => pods.all.map(({ server }) => server.clocks.wallMs());
   const atMs = Math.ceil(Math.max(...clocks()));
   while (Math.min(...clocks()) <= atMs + 1) yield Math.max(2, atMs + 2 - Math.min(...clocks()));
   return atMs;
 }
 
-function anyAddress({ pods }: Scene, dice: Dice): SimulatedNode['place'] {
+export function anyAddress({ pods }: Scene, dice: Dice): SimulatedNode['place'] {
   return dice.pick(pods.active.length > 0 ? pods.active : pods.all).place;
 }
 
@@ -81,18 +81,18 @@ function imageOf({ server }: SimulatedNode): Map<string, string> {
   return new Map(keys.map(({ database, key, digest }) => [`${database} ${latin1(key)}`, digest]));
 }
 
-type Images = ReadonlyMap<string, ReadonlyMap<string, string>>;
+export type Images = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 function shardIdOf({ topology }: SimulatedNode): string {
   return topology.shardIdOf(topology.self);
 }
 
-function imagesOf({ pods }: Scene): Images {
+export function imagesOf({ pods }: Scene): Images {
   const primaries = pods.active.filter(({ topology }) => topology.isVoter(topology.self));
   return new Map(primaries.map((node) => [shardIdOf(node), imageOf(node)]));
 }
 
-function differenceTo({ pods }: Scene, images: Images): Verdict {
+export function differenceTo({ pods }: Scene, images: Images): Verdict {
   return firstFault(pods.active, (node) => {
     const [found, wanted] = [imageOf(node), images.get(shardIdOf(node))];
     const names = wanted === undefined ? [] : [...found.keys(), ...wanted.keys()];

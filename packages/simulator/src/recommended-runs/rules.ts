@@ -16,4 +16,9 @@ export const RECOMMENDED_RULES: Readonly<Record<string, string>> = {
   S13: 'An abandoned write does not take effect after a later write of its caller that is acknowledged',
   S14: 'In a long outage, a blocked client or a login is disconnected and gets no error. Workers then work again',
   S15: 'A script that ends within 10 seconds causes no failover. An endless one does, and only that script is blamed',
+  S16: 'No flag or file brings a revoked password or user back at a node that has learned of the revocation',
+  S17: 'A reset or a removed flag gives the value of the founding, and keeps the history',
+  S18: 'A rewind that succeeds has given the data of its time or position. For an ambiguous time it lists the positions',
+  S19: 'Two tools never mix their values. Their own keys go when they have succeeded, and never return',
+  S20: 'A rewind without room changes nothing',
 };

@@ -17,6 +17,7 @@ import type { Story } from '../story.ts';
 import { isPrimary, isVoter } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
+import { RevocationWatch } from './operator/revocation-watch.ts';
 
 /** Longer than a ban together with `repl-timeout`. */
 const HEALING_MS = 150_000;
@@ -29,6 +30,7 @@ export class Scene {
   readonly pods: Pods;
   readonly supervisor: Supervisor;
   readonly watch: RecordWatch;
+  readonly revocations: RevocationWatch;
   readonly connect: Connect;
   /** One of each shard. Incidents strike the shard of the first. */
   readonly slots: readonly number[];
@@ -39,11 +41,12 @@ export class Scene {
     this.pods = podsOf(world);
     this.supervisor = new Supervisor(world, this.outcomes);
     this.watch = new RecordWatch(world);
+    this.revocations = new RevocationWatch(world);
     this.connect = clientMachine(world);
     this.slots = Array.from({ length: voters }, (_, i) =>
       Math.floor(((i + 0.5) * SLOT_COUNT) / voters),
     );
-    world.observe(this.watch);
+    world.observe(this.watch, this.revocations);
   }
 
   /** The running nodes of the first shard, with its primary first. The shard must have a primary. */

@@ -14,9 +14,12 @@ import type { Registry } from '../registry.ts';
 import { FULL_MEMORY_BYTES } from './filling.ts';
 import { incidentsOf } from './incidents.ts';
 import { PROXY_LINKS } from './one-server/link-faults.ts';
+import { OPERATOR_INCIDENTS } from './operator/incidents.ts';
 
 export const WORK_MS_MAX = 600_000;
 const LONG_WORK_MS = 30_000;
+/** The share of runs with room for a second incident that get one of the operator. It comes last, because it leaves the history with wrong times. */
+const OPERATOR_CHANCE = 0.8;
 
 const REWRITE: Fault = shardFault(
   'rewrite',
@@ -41,6 +44,10 @@ export function withRecommendedRows(registry: Registry, options?: SimulationOpti
 
 function faultsOfPreset(isCache = false): readonly Fault[] {
   return isCache ? CACHE_FAULTS : [REWRITE];
+}
+
+function isOfOperator(name: string): boolean {
+  return OPERATOR_INCIDENTS.some((one) => one.name === name);
 }
 
 /** Virtual time costs CPU time, so minutes are rare, and need a small cluster. */
@@ -87,13 +94,21 @@ export function forRecommended(
     ...some('proxy faults', [PROXY_LINKS], 0, 1),
     ...(hasLease ? some('lease races', LEASE_RACES, 1, 2) : []),
   ];
+  const incidents = some(
+    'incidents',
+    namesFor(cache).filter((name) => !isOfOperator(name)),
+    1,
+    workMs > 10_000 ? 1 : 2,
+  );
+  if (incidents.length === 1 && workMs <= 10_000 && draw('operator').chance(OPERATOR_CHANCE))
+    incidents.push(...some('operator incidents', namesFor(cache).filter(isOfOperator), 1, 1));
   const dice = draw('cluster');
   const meanMs = dice.logarithmic(0.3, 8);
   return {
     ...drawn,
     ...{ cache, voters, workMs, fill, nodes: 3 * voters, singleShard: voters === 1 },
     ...{ durable: true, secret: true, http: true, configured: false, beyond: [], workloads: [] },
-    incidents: some('incidents', namesFor(cache), 1, workMs > 10_000 ? 1 : 2),
+    incidents,
     // Faults also strike the work that earlier faults have caused.
     faultyMs: dice.between(4000, 12_000) + Math.min(workMs, 5000),
     // Faults and bounds read these. The nodes take them from the preset.

@@ -13,10 +13,11 @@ import type { Scene } from './scene.ts';
 /** No rule of a run depends on it. */
 const SETTING = 'acllog-max-len';
 
-/** For the next start of the pod. */
-function setFlag(node: SimulatedNode, name: string, value: string): void {
-  if (node.pod !== null)
-    node.pod = { ...node.pod, directives: { ...node.pod.directives, [name]: value } };
+/** For the next start of the pod. Null removes the flag. */
+export function setFlag(node: SimulatedNode, name: string, value: string | null): void {
+  if (node.pod === null) return;
+  const { [name]: _, ...others } = node.pod.directives;
+  node.pod = { ...node.pod, directives: value === null ? others : { ...others, [name]: value } };
 }
 
 /** One change, at any node. */

@@ -128,8 +128,9 @@ export function configOf(
 function withDirectives(config: Config, directives: Directives): Config {
   for (const [name, value] of directives) {
     const directive = findDirective(name);
-    if (directive === undefined) throw new RangeError(`there is no directive ${name}`);
-    config.load(directive, directive.kind.takesMany ? value.split(' ') : [value]);
+    if (name === 'user') loadConfigText(config, `user ${value}`);
+    else if (directive === undefined) throw new RangeError(`there is no directive ${name}`);
+    else config.load(directive, directive.kind.takesMany ? value.split(' ') : [value]);
   }
   return config;
 }

@@ -1,0 +1,57 @@
+// Mutants of the operator's incidents: docs/recommended.md. All are bugs of release 0.7.0.
+
+import type { Mutant, SearchedMutant } from './mutant.ts';
+import { CALM_STORE } from './recommended.ts';
+
+const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
+  {
+    name: 'old-file-revives-password',
+    breaks: 'A machine that was down during a change of the password brings the revoked one back.',
+    edits: [
+      {
+        file: 'server/src/features/definitions/flag-rule.ts',
+        find: "if (replaced === 'sinceStart') return keep(true);",
+        replace: '',
+      },
+    ],
+    options: { incidents: ['old-files'] },
+    foundBy: ['S16'],
+    seedsMean: 2,
+  },
+  {
+    name: 'reset-deletes-history',
+    breaks: "A reset of the history's length, or a removed flag, gives 0 in place of a day.",
+    edits: [
+      {
+        file: 'server/src/config/presets.ts',
+        find: 'return history.find(([name]) => name === directive.name)?.[1] ?? config.defaultOf(directive);',
+        replace: 'return config.defaultOf(directive);',
+      },
+    ],
+    options: { incidents: ['reset'] },
+    foundBy: ['S17'],
+    seedsMean: 2,
+  },
+  {
+    name: 'rewind-trusts-a-wrong-clock',
+    breaks:
+      'A rewind takes the first data that have its time, although a clock has shown that time again.',
+    edits: [
+      {
+        file: 'operator/src/rewind/search.ts',
+        find: 'const meant = isLatest ? [latest] : shown;',
+        replace: 'const meant = shown.slice(0, 1);',
+      },
+    ],
+    options: { incidents: ['wrong-clock'] },
+    foundBy: ['S18'],
+    seedsMean: 4,
+  },
+];
+
+export const OPERATOR: readonly Mutant[] = ROWS.map((row) => ({
+  ...row,
+  source: 'release 0.7.0',
+  options: { ...CALM_STORE, ...row.options },
+  seedsMax: 8 * row.seedsMean,
+}));

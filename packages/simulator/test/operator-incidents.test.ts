@@ -1,0 +1,61 @@
+// The model of S16, and which runs get an incident of the operator. mutants/operator.ts has the faults that whole runs find.
+
+import { expect, test } from 'vitest';
+import { optionsWith } from '../src/index.ts';
+import { OPERATOR_INCIDENTS } from '../src/recommended-runs/operator/incidents.ts';
+import { RevocationWatch } from '../src/recommended-runs/operator/revocation-watch.ts';
+
+const LOGIN = { user: 'default', password: 'old' };
+const SAVED_AFTER_MS = 2000;
+
+/** A node that has learned of a revocation at time 0. */
+function learned() {
+  const world = { nowMs: 0 };
+  let line = 'old';
+  const users = {
+    get: () => ({ line }),
+    authenticate: (_: string, password: string) => (password === line ? {} : null),
+  };
+  const node = { index: 1, isUp: true, server: { config: { users } } };
+  const watch = new RevocationWatch(world);
+  const give = (password: string): void => {
+    line = password;
+    watch.settled(node);
+  };
+  watch.revoke(LOGIN, [node], SAVED_AFTER_MS);
+  give('new');
+  return { world, node, watch, give };
+}
+
+test('a node must not accept a login again that it has begun to refuse', () => {
+  const { give } = learned();
+  give('newer');
+  expect(() => give('old')).toThrow('1 accepts the revoked login default old again');
+});
+
+test('a restart excuses that only before the revocation can have been saved', () => {
+  const [early, late] = [learned(), learned()];
+  early.world.nowMs = SAVED_AFTER_MS - 1;
+  late.world.nowMs = SAVED_AFTER_MS;
+  for (const { watch, node } of [early, late]) watch.stopped(node);
+  expect(() => early.give('old')).not.toThrow();
+  expect(() => late.give('old')).toThrow('again');
+});
+
+test('a node that has lost its folder learns anew, once', () => {
+  const { watch, node, give } = learned();
+  watch.losingFiles(node);
+  give('old');
+  give('new');
+  expect(() => give('old')).toThrow('again');
+});
+
+test('seeds draw each incident of the operator, as the second of two', () => {
+  const names = OPERATOR_INCIDENTS.map(({ name }) => name);
+  const drawn = Array.from(
+    { length: 200 },
+    (_, seed) => optionsWith(seed, { recommended: true }).incidents ?? [],
+  ).filter((incidents) => incidents.some((name) => names.includes(name)));
+  expect(new Set(drawn.map(([, last]) => last))).toEqual(new Set(names));
+  expect(drawn.filter(([first, , third]) => names.includes(first) || third)).toEqual([]);
+});
