@@ -14,7 +14,7 @@ import { listFiles, NodeFiles } from './node-files.ts';
 import { type Overview, overviewOf, timesText } from './overview.ts';
 import { pointText } from './point.ts';
 import type { Scratch } from './ports.ts';
-import { type Answer, type Goal, type Query, search } from './search.ts';
+import { type Answer, type Choice, type Goal, type Query, search } from './search.ts';
 
 /** As in `check`. The clocks of the nodes are not read at one moment. */
 const CLOCK_GAP_MS_MAX = 10_000;
@@ -185,12 +185,17 @@ class Findings {
         this.unknownNames = this.unknownNames.filter((name) => name !== answer.name);
         return;
       }
-    } else if (answer.kind === 'one') {
+    } else if (answer.kind === 'one' && (answer.isShown || !this.#isInDoubt(answer.choice))) {
       const { choice, needsName } = answer;
       const found = yield* dataOf(files, choice.state, needsName ? choice.name : null);
       if (found !== null) return void this.#timed.push(found);
     } else if (answer.kind === 'ambiguous') this.#ambiguities.push(answer);
     files.forgetAll();
+  }
+
+  /** A replica lacks the times since the last note, so it may know fewer meanings of a skipped time than its primary. */
+  #isInDoubt({ state }: Choice): boolean {
+    return this.#ambiguities.some((one) => concerned(one).intersects(state.slots));
   }
 
   /** A position replaces the time in its shard. Null if two shards claim a slot. */

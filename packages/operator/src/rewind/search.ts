@@ -40,7 +40,12 @@ export interface Choice {
 export type Answer =
   | { readonly kind: 'none' }
   | { readonly kind: 'named'; readonly state: State; readonly name: string }
-  | { readonly kind: 'one'; readonly choice: Choice; readonly needsName: boolean }
+  | {
+      readonly kind: 'one';
+      readonly choice: Choice;
+      readonly needsName: boolean;
+      readonly isShown: boolean;
+    }
   | { readonly kind: 'ambiguous'; readonly choices: readonly Choice[]; readonly isShown: boolean };
 
 const has = ({ fromMs, toMs }: State, atMs: number): boolean => fromMs <= atMs && atMs < toMs;
@@ -87,7 +92,12 @@ export function* search(files: NodeFiles, query: Query): Task<Answer> {
   });
   if (named.length > 0) return named[0];
   if (undoing.length > 0)
-    return { kind: 'one', choice: shownChoice(timeline, undoing[0]), needsName: false };
+    return {
+      kind: 'one',
+      choice: shownChoice(timeline, undoing[0]),
+      needsName: false,
+      isShown: true,
+    };
   // What the clocks do during a rewind must not change its goal.
   const isEarlier = ({ state }: Position): boolean =>
     running === null || state.fence?.id !== running.id;
@@ -104,7 +114,7 @@ export function* search(files: NodeFiles, query: Query): Task<Answer> {
   const choices = distinct([...meant.map((one) => shownChoice(timeline, one)), ...others.choices]);
   if (choices.length > 1 || others.isIncomplete)
     return { kind: 'ambiguous', choices, isShown: true };
-  return { kind: 'one', choice: choices[0], needsName: meant.length < shown.length };
+  return { kind: 'one', choice: choices[0], needsName: meant.length < shown.length, isShown: true };
 }
 
 const isJump = (sizeMs: number): boolean => Math.abs(sizeMs) >= CLOCK_JUMP_MS_MIN;
@@ -180,7 +190,7 @@ function* searchSkipped(files: NodeFiles, timeline: Timeline, atMs: number): Tas
   const choices = distinct([...others.choices, ...atJumps]);
   if (choices.length > 1 || others.choices.length === 0)
     return { kind: 'ambiguous', choices, isShown: false };
-  return { kind: 'one', choice: choices[0], needsName: false };
+  return { kind: 'one', choice: choices[0], needsName: false, isShown: false };
 }
 
 function* choicesAt(

@@ -81,6 +81,7 @@ export class StateFinder {
   #noteMs: number | null = null;
   #slots = SlotSet.EMPTY;
   #hasFlushSinceNote = false;
+  #hasWriteSinceNote = true;
   #hasNoteSinceSeal = false;
   #historyId: string | null = null;
   /** When the last write was in the file; infinite until its seal has come. */
@@ -152,6 +153,7 @@ export class StateFinder {
       else if (reader.count === 4 && isWord(reader, 0, 'CLUSTER') && isWord(reader, 2, 'RECORD'))
         this.#record(word(3));
       this.#writtenMs = NEVER;
+      this.#hasWriteSinceNote = true;
       this.#lastPlace = null;
     }
     this.#isInTransaction = isOpenAfter(reader, this.#isInTransaction);
@@ -174,6 +176,7 @@ export class StateFinder {
       this.#close({ ending, toMs: jumpedFromMs ?? nextMs, nextMs, nextSlots });
     }
     this.#hasNoteSinceSeal = true;
+    this.#hasWriteSinceNote = this.#isInBase;
     this.#setNote(words);
   }
 
@@ -189,7 +192,9 @@ export class StateFinder {
     if (slots === null || fence === 'incomplete') return;
     // While the same process has written the notes, no write has lacked one.
     const isContinued = ending !== 'takeover' && ending !== 'end';
-    const isNoted = noteMs !== null && (isContinued || this.#writtenMs <= noteMs + DELAY_MS_MAX);
+    // The seal of a write before the last note may have the time of a clock that was corrected since.
+    const mayLackNote = !isContinued && this.#hasWriteSinceNote;
+    const isNoted = noteMs !== null && (!mayLackNote || this.#writtenMs <= noteMs + DELAY_MS_MAX);
     const fromMs = isNoted ? noteMs + Number(this.#hasFlushSinceNote) : this.#writtenMs;
     const place = fence?.place ?? this.#place;
     const isGuess = noteMs === null;

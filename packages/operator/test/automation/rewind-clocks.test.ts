@@ -377,3 +377,29 @@ describe('on good clocks', () => {
     expect(listed(site, 'FLUSH')).toEqual([]);
   });
 });
+
+it('a correction that an idle primary has noted counts after its failover too', () => {
+  const { site, write, jump, clock, valueAt, primary } = store();
+  write('early');
+  site.servers.advance(6000);
+  jump(5000, range(3));
+  write('ahead');
+  jump(-5000, range(3));
+  site.servers.advance(500);
+  const atMs = clock();
+  site.servers.advance(100);
+  failOver(site, (primary() + 1) % 3);
+  write('later');
+  expect(valueAt({ atMs })).toBe('ahead');
+});
+
+it('a skipped time stays ambiguous although the replicas know only one of its positions', () => {
+  const { site, write, jump, clock, valueAt } = store();
+  write('before');
+  site.servers.advance(4000);
+  const atMs = clock() + 1000;
+  jump(3000, range(3));
+  write('after');
+  site.servers.advance(5000);
+  expect(choices(site, { atMs }).map(valueAt).sort()).toEqual(['after', 'before']);
+});
