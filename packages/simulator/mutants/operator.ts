@@ -47,6 +47,48 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     foundBy: ['S18'],
     seedsMean: 4,
   },
+  {
+    name: 'tools-share-a-staging-key',
+    breaks: 'Two tools build their values under one name, so a list gets the elements of another.',
+    edits: [
+      {
+        file: 'operator/src/backup/run-mark.ts',
+        find: 'return stagingKeyOf(slot, stagingPrefixOf(this.#id));',
+        replace: 'return stagingKeyOf(slot);',
+      },
+    ],
+    options: { incidents: ['two-tools'] },
+    foundBy: ['S19'],
+    seedsMean: 2,
+  },
+  {
+    name: 'rewind-brings-tool-keys-back',
+    breaks: 'A rewind to a time at which a tool was running brings back the keys of that tool.',
+    edits: [
+      {
+        file: 'operator/src/backup/staging.ts',
+        find: 'return TOOL_KEY.test(latin1(bytes.subarray(start, end)));',
+        replace: 'return false;',
+      },
+    ],
+    options: { incidents: ['two-tools'] },
+    foundBy: ['S19'],
+    seedsMean: 2,
+  },
+  {
+    name: 'rewind-ignores-room',
+    breaks: 'A rewind of some keys writes until the store is full, and stops halfway.',
+    edits: [
+      {
+        file: 'operator/src/rewind/partial-room.ts',
+        find: 'if (short.length === 0) return',
+        replace: 'if (short.length >= 0) return',
+      },
+    ],
+    options: { incidents: ['no-room'] },
+    foundBy: ['S20'],
+    seedsMean: 3,
+  },
 ];
 
 export const OPERATOR: readonly Mutant[] = ROWS.map((row) => ({
