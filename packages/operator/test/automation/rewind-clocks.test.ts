@@ -2,7 +2,7 @@ import { keyForSlot } from '@slotmesh/crc16-slots';
 import { describe, expect, it } from 'vitest';
 import type { Point } from '../../src/rewind/point.ts';
 import { Killed, type Site } from '../admin/site.ts';
-import { primaries, range, running, until } from './joined.ts';
+import { awaitReady, flags, machines, primaries, range, running, until } from './joined.ts';
 import { protectedStore, replace, restart } from './protected.ts';
 import { rewind } from './rewind-tool.ts';
 import { serverOf } from './store.ts';
@@ -11,8 +11,8 @@ const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
 const YEARS = 3 * 365 * 24 * HOUR;
 
 /** A store whose key `a` tells which data a rewind has given. */
-function store(shards = 1, directives = {}) {
-  const site = protectedStore(shards, directives);
+function store(shards = 1) {
+  const site = protectedStore(shards);
   const primary = (): number => primaries(site)[0];
   const clock = (node = primary()): number => Math.floor(site.servers.nodes[node].wallMs);
   return {
@@ -60,6 +60,11 @@ function choices(site: Site, point: Point | { agoMs: number }): Point[] {
 function listed(site: Site, what: string): string[] {
   rewind(site, { until: 'list' });
   return site.lines.filter((line) => line.includes(`  ${what}`));
+}
+
+function hasFlush(site: Site, node: number): boolean {
+  const files = [...site.servers.nodes[node].disk.files.values()];
+  return files.some((bytes) => Buffer.from(bytes).includes('FLUSHALL'));
 }
 
 function rewrite(site: Site): void {
@@ -354,26 +359,29 @@ describe('on good clocks', () => {
       site.servers.advance(10_000);
     }
     write('2');
-    const hasFlush = (node: number): boolean =>
-      [...site.servers.nodes[node].disk.files.values()].some((bytes) =>
-        Buffer.from(bytes).includes('FLUSHALL'),
-      );
-    expect(running(site).some(hasFlush)).toBe(true);
+    expect(running(site).some((node) => hasFlush(site, node))).toBe(true);
     expect(listed(site, 'FLUSH')).toEqual([]);
   });
 
   it('the list has no flush of a replica that was reset', () => {
-    const { site, write, primary } = store();
-    write('1');
-    const replica = (primary() + 1) % 3;
-    site.seed = primary();
+    // With durable writes it would get a new base instead.
+    const site = machines(
+      3,
+      flags(1, 2, { appendonly: 'yes', 'slotmesh-aof-history-seconds': '600' }),
+    );
+    site.start(0, 1, 2);
+    awaitReady(site, 0, 1, 2);
+    [site.seed] = primaries(site);
+    const replica = (site.seed + 1) % 3;
+    site.ask('SET', 'a', '1');
+    site.servers.advance(3000);
     expect(site.call(replica, 'CLUSTER', 'RESET')).toBe('OK');
     const { address, port } = site.servers.nodes[site.seed];
     const id = String(site.call(site.seed, 'CLUSTER', 'MYID'));
     site.call(replica, 'CLUSTER', 'MEET', address, String(port));
     until(site, () => site.call(replica, 'CLUSTER', 'REPLICATE', id) === 'OK');
     failOver(site, replica);
-    write('2');
+    expect(hasFlush(site, replica)).toBe(true);
     expect(listed(site, 'FLUSH')).toEqual([]);
   });
 });
