@@ -2,7 +2,7 @@
 // which keys are wanted, and this file decides how they travel.
 
 import type { ClusterTask } from '@slotmesh/slot-migration';
-import { type ClusterAccess, formatOf } from '@slotmesh/slot-migration/internal';
+import { type ClusterAccess, count, formatOf } from '@slotmesh/slot-migration/internal';
 import { kindOf } from '../admin/agreement.ts';
 import { type LiveNode, ownersOf } from '../admin/survey.ts';
 import { type CommandBatch, type KeyCommandOptions, KeyCommands } from './key-commands.ts';
@@ -11,6 +11,8 @@ import { writerOf } from './slot-writer.ts';
 
 /** A report may cost a round trip. An interruption costs at most the keys of this time. */
 const REPORT_EVERY_MS = 200;
+/** Between two notes of progress. */
+export const NOTE_EVERY_MS = 5000;
 
 /** One pass over one file. */
 export interface KeyTransfer extends Omit<KeyCommandOptions, 'version' | 'joinsStrings'> {
@@ -21,6 +23,8 @@ export interface KeyTransfer extends Omit<KeyCommandOptions, 'version' | 'joinsS
   acknowledged(keysDone: number): ClusterTask<void>;
   /** Runs when all pieces of a staged value are acknowledged, before it is renamed. It throws if the value may have lost a piece. */
   beforePublish?(): ClusterTask<void>;
+  /** Gets the progress of a value that takes so long that the count of keys stands still. */
+  note?(text: string): void;
 }
 
 /** `nodes`: all that answer, replicas too. Returns false if it was stopped. @throws MigrationError */
@@ -38,6 +42,8 @@ export function* sendKeys(
   let keysReported = keysSent;
   // The first batch is reported at once, so that even a short attempt makes progress.
   let reportAtMs = Number.NEGATIVE_INFINITY;
+  let noteAtMs = cluster.nowMs + NOTE_EVERY_MS;
+  let parts = 0;
   function* report(): ClusterTask<void> {
     // A large key takes many batches.
     if (keysSent === keysReported) return;
@@ -53,6 +59,11 @@ export function* sendKeys(
     }
     if (publishes && transfer.beforePublish) yield* transfer.beforePublish();
     yield* batches.during(write(commands));
+    parts = keysDone === keysSent ? parts + commands.length : 0;
+    if (parts === 0 || cluster.nowMs >= noteAtMs) {
+      if (parts > 0) transfer.note?.(`A large value: ${count(parts, 'part')} written so far.`);
+      noteAtMs = cluster.nowMs + NOTE_EVERY_MS;
+    }
     keysSent = keysDone;
     if (cluster.nowMs >= reportAtMs) yield* report();
   }

@@ -29,7 +29,7 @@ import { definitionRemarks, definitionSteps, type WantedDefinitions } from './de
 import { absentKeys, expectedKeys } from './expected-keys.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
 import type { KeyCommand } from './key-commands.ts';
-import { sendKeys } from './key-sender.ts';
+import { NOTE_EVERY_MS, sendKeys } from './key-sender.ts';
 import { lostShards } from './lost-shards.ts';
 import {
   type BackupFolder,
@@ -44,9 +44,6 @@ import { planRestore, requireRoom } from './restore-plan.ts';
 import { RESTORE_SCOPE, RunMark, TAKEN_OVER } from './run-mark.ts';
 import { ownerTable, writerOf } from './slot-writer.ts';
 import { isToolKey, POSITION_KEY, POSITION_SLOT, RUNS_KEY } from './staging.ts';
-
-/** Between two notes of the final lookup's progress. */
-const NOTE_EVERY_MS = 5000;
 
 /** What is stored in {@link POSITION_KEY}. */
 interface Position {
@@ -350,6 +347,7 @@ function* attempt(
       wants: (_database, key) => !isToolKey(key),
       stagingKeyOf: mark.stagingKeyOf,
       isStopped: run.isStopped,
+      note: (text) => run.note(text),
       beforePublish: () => mark.requireIntact(cluster, primaries),
       *acknowledged(keys) {
         yield* mark.requireActive(cluster, primaries);

@@ -148,6 +148,20 @@ describe('a restore of strings that share their slots', () => {
   });
 });
 
+it('shows the progress of a large value, and of the lookup', () => {
+  const source = Site.formed(1);
+  source.ask('SETRANGE', 'large', '5000000', 'end');
+  const folder = new Folder();
+  source.operate({ name: 'backup', folder });
+  const target = Site.formed(1);
+  target.onRequest = (request) => {
+    const names = request.kind === 'call' ? request.calls.map(({ command }) => command[0]) : [];
+    if (names.includes('SETRANGE') || names.includes('EXISTS')) target.servers.advance(5000);
+  };
+  target.operate({ name: 'restore', folder });
+  expect(target.lines.join()).toMatch(/A large value: \d+ parts written.*1 of 1 keys looked up/s);
+});
+
 describe('reading ahead', () => {
   function eventsOf(callsMeanwhile: boolean, stopAt?: number): string[] {
     const events: string[] = [];
