@@ -10,7 +10,7 @@ import { anyOf, type OperatorAction } from './operator.ts';
 const STEPS_MAX = 8;
 /** Changes go to the latest names, so that both sides of a partition meet in one. */
 const RECENT_NAMES = 3;
-/** Every second user has this pattern, so that its file gets too large to be replaced at each change. */
+/** The first users get this pattern, so that their file is too large to be replaced at each change. More would fill a small budget. */
 const LONG_PATTERN = `~${'k'.repeat(5000)}`;
 
 export const define: OperatorAction = {
@@ -57,7 +57,7 @@ function step(node: SimNode, record: DefinitionRecord, dice: Dice): string {
 
 function setCommand(name: string, dice: Dice): Words {
   const value = dice.below(1_000_000);
-  const patterns = value % 2 === 0 ? [LONG_PATTERN] : [];
+  const patterns = /^u[0-2]$/.test(name) ? [LONG_PATTERN] : [];
   if (name.startsWith('u')) return ['ACL', 'SETUSER', name, 'on', `>${value}`, ...patterns];
   const code = `redis.register_function('${name}', function() return ${value} end)`;
   return ['FUNCTION', 'LOAD', 'REPLACE', `#!lua name=${name}\n${code}`];
