@@ -9,14 +9,15 @@ function afterEmptyStart(linkEndMs: number): Outages {
   const machine = { record: { term: 2, slots: new Set([0]) }, isLeading: true };
   const topology = { self: 0, ownerOf: () => 0 };
   const server = { cluster: { topology, durable: { machine } } };
-  const leader = { isUp: true, server, topology, send: (_, answer) => answer(0) };
+  const send = (_: unknown, answer: (reply: number) => void): void => answer(0);
+  const leader = { isUp: true, server, topology, send } as never;
   const peer = { handler: {}, process: { isOver: true } };
   const sockets = new Set([{ isOpener: true, localAddress: PROXIES[1].host, peer }]);
   const network = { sockets: { sockets } };
   const world = { nowMs: 0, nodes: [leader], options: { cache: true }, network };
-  const outages = new Outages({ slots: [0], world });
-  const probes = [];
-  outages.watch({ repeat: (_, probe) => probes.push(probe) });
+  const outages = new Outages({ slots: [0], world } as never);
+  const probes: (() => void)[] = [];
+  outages.watch({ repeat: (_: unknown, probe: () => void) => probes.push(probe) } as never);
   outages.deleting(leader, 'all');
   outages.noted('chosen', '', leader);
   for (; world.nowMs <= 8000; world.nowMs += 500) {

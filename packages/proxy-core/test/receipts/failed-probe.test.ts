@@ -17,11 +17,12 @@ it('an endless script costs one primary its lead, although its error is lost and
   // The script's link delivers no reply. A probe is lost until the node has become a replica.
   const { network } = cluster;
   const send = network.send.bind(network);
-  let scriptLink = null;
+  let scriptLink: unknown = null;
   let losesProbes = false;
   let lostCount = 0;
   network.send = (to, item) => {
-    const has = (text) => item.kind === 'data' && Buffer.from(item.bytes).includes(text);
+    const has = (text: string): boolean =>
+      item.kind === 'data' && Buffer.from(item.bytes).includes(text);
     if (to.localAddress === cluster.nodes[0].address && has('while true')) scriptLink ??= to.peer;
     if (to === scriptLink) return;
     if (!losesProbes || !has('OVERDUE')) return send(to, item);

@@ -16,7 +16,10 @@ function cacheWithStalePrimary(): { cluster: DurableCluster; away: string } {
   for (const node of [0, 1]) cluster.setCut(2, node, false);
   cluster.start(0);
   cluster.advance(8000);
-  expect([2, 0].map((node) => cluster.ask(node, 'ROLE')[0])).toEqual(['master', 'slave']);
+  expect([2, 0].map((node) => (cluster.ask(node, 'ROLE') as unknown[])[0])).toEqual([
+    'master',
+    'slave',
+  ]);
   expect(`${cluster.ask(2, 'GET b')}`).toContain('CLUSTERDOWN');
   return { cluster, away };
 }
