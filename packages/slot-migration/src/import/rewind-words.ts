@@ -15,8 +15,9 @@ export interface RewindSource {
   readonly positions?: readonly string[] | undefined;
 }
 
-/** The digits of the two parts of a position's name. */
+/** The digits of the time in a stored position. */
 const POSITION_TIME_DIGITS = 15;
+/** The digits of the tag in a position's name. */
 export const POSITION_TAG_DIGITS = 6;
 const STORED_POSITION = new RegExp(
   `(\\d{${POSITION_TIME_DIGITS}})(\\d{${POSITION_TAG_DIGITS}})`,
