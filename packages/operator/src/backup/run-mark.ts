@@ -24,8 +24,10 @@ export interface RunDescription {
   readonly command: string;
 }
 
+/** All restores have one scope, because they share the position. */
 export const RESTORE_SCOPE = 'restore';
 export const TAKEN_OVER: string = `another run of this command has taken over, or the key ${RUNS_KEY} was deleted or evicted`;
+/** The command that reads all marks. */
 export const LIST_RUNS: readonly string[] = ['HGETALL', RUNS_KEY];
 
 /** The runs by their ids, from the reply to {@link LIST_RUNS}. */

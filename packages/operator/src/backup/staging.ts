@@ -17,6 +17,7 @@ export const RUNS_KEY = 'slotmesh:restore:runs:{1C1}';
 const TOOL_KEY = /^slotmesh:restore(:(runs:|[0-9a-f]+-\d+-\d+:)?\{[0-9A-Za-z]{3}\})?$/;
 const TOOL_KEY_BYTES_MAX = 100;
 
+/** Whether the key in `bytes[start, end)` is one of the tools' own. Other keys that begin alike are data. */
 export function isToolKey(bytes: Uint8Array, start = 0, end: number = bytes.length): boolean {
   if (end - start < POSITION_KEY.length || end - start > TOOL_KEY_BYTES_MAX) return false;
   for (let i = 0; i < POSITION_KEY.length; i++) {
