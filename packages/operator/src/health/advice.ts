@@ -70,6 +70,11 @@ export const ADVICE = {
     "Write the new password into its password file, or set masterauth with 'call ADDRESS CONFIG SET'. With a secret, nodes need no password.",
   rewindUnfinished:
     "Finish it with 'rewind ADDRESS --continue', or undo it with 'rewind ADDRESS --abort'.",
+  certificateExpired:
+    "Renew it, and run 'call ADDRESS CONFIG SET tls-cert-file PATH', which reads all files of TLS again.",
+  certificateExpires:
+    "Renew it in time. 'call ADDRESS CONFIG SET tls-cert-file PATH' reads all files of TLS again.",
+  tlsDiffers: 'Give all nodes the flags for TLS, and restart one at a time.',
   clocksDiffer: 'Synchronize the clocks. Keys expire early or late after a failover or a move.',
   lostWrites:
     "Read them with 'slotmesh lost-writes ADDRESS --print', and remove them with --delete.",

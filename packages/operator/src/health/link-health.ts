@@ -3,6 +3,7 @@
 import { addressText } from '@slotmesh/slot-migration/internal';
 import { listOf } from '../admin/node-names.ts';
 import { groupBy, type LiveNode } from '../admin/survey.ts';
+import { ADVICE } from './advice.ts';
 import type { Finding } from './finding.ts';
 
 const DAY_SECONDS = 86_400;
@@ -10,9 +11,9 @@ const DAY_SECONDS = 86_400;
 const NOTICE_SECONDS = 14 * DAY_SECONDS;
 
 const CERTIFICATES = [
-  { field: 'server', subject: 'The certificate', directive: 'tls-cert-file' },
-  { field: 'client', subject: 'The client certificate', directive: 'tls-client-cert-file' },
-  { field: 'ca', subject: 'A certificate of the authority', directive: 'tls-ca-cert-file' },
+  { field: 'server', subject: 'The certificate' },
+  { field: 'client', subject: 'The client certificate' },
+  { field: 'ca', subject: 'A certificate of the authority' },
 ] as const;
 
 /** Peers refuse a node whose own certificate has expired. */
@@ -26,18 +27,20 @@ export function certificateNotes(live: readonly LiveNode[]): Finding[] {
 }
 
 function certificateFindings(live: readonly LiveNode[]): Finding[] {
-  return CERTIFICATES.flatMap(({ field, subject, directive }) => {
+  return CERTIFICATES.flatMap(({ field, subject }) => {
     const groups = groupBy(live, (node) => lifeOf(node, field));
     groups.delete('');
-    return [...groups].map(([life, nodes]) => ({
+    return [...groups].map(([life, nodes]): Finding => {
       // The file of an authority may keep an expired certificate beside its successor.
-      code:
-        life === 'has expired' && field !== 'ca' ? 'CERTIFICATE_EXPIRED' : 'CERTIFICATE_EXPIRES',
-      severity: 'warning',
-      nodes: nodes.map(({ id }) => id),
-      message: `${subject} of ${listOf(nodes)} ${life}.`,
-      advice: `Renew it, and load it with 'call ADDRESS CONFIG SET ${directive} PATH'.`,
-    }));
+      const isRefused = life === 'has expired' && field !== 'ca';
+      return {
+        code: isRefused ? 'CERTIFICATE_EXPIRED' : 'CERTIFICATE_EXPIRES',
+        severity: 'warning',
+        nodes: nodes.map(({ id }) => id),
+        message: `${subject} of ${listOf(nodes)} ${life}.`,
+        advice: isRefused ? ADVICE.certificateExpired : ADVICE.certificateExpires,
+      };
+    });
   });
 }
 
@@ -65,7 +68,7 @@ function missingCertificates(live: readonly LiveNode[]): Finding[] {
       severity: 'warning',
       nodes: without.map(({ id }) => id),
       message: `${model.name} has TLS, but clients that use TLS cannot reach ${listOf(without)}.`,
-      advice: 'Give all nodes the flags for TLS, and restart one at a time.',
+      advice: ADVICE.tlsDiffers,
     },
   ];
 }

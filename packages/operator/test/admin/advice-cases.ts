@@ -26,6 +26,8 @@ export const NOTES: readonly FindingCode[] = [
   'PASSWORD_MISSING',
   'SETTINGS_NOT_STORED',
   'NO_HISTORY',
+  'CERTIFICATE_EXPIRES',
+  'TLS_DIFFERS',
 ];
 
 export function notesOf(site: Site) {

@@ -7,6 +7,7 @@ import { ADVICE } from '../../src/health/advice.ts';
 import { checkHealth } from '../../src/index.ts';
 import { joined } from '../automation/joined.ts';
 import { type Case, NOTES, notesOf, STORED_STATE_CASES } from './advice-cases.ts';
+import { TLS_CASES } from './advice-tls-cases.ts';
 import { Folder } from './folder.ts';
 import { addReplica, created, recover, remove } from './operations.ts';
 import { LIBRARY, QUICK, Site } from './site.ts';
@@ -516,6 +517,7 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
     },
   },
   ...STORED_STATE_CASES,
+  ...TLS_CASES,
   clocksDiffer: {
     code: 'CLOCKS_DIFFER',
     *scene() {
