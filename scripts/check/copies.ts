@@ -32,7 +32,6 @@ const OWN_VALUES: Table = {
   'apps/cluster': [
     'AdminError',
     'AofError',
-    'ConnectionError',
     'ImportError',
     'Stopped',
     'PlanError',
