@@ -31,15 +31,17 @@ const STEP_BYTES = 32 * 1024;
 /** A batch ends with the step that reaches this number of keys, or with its chunk. */
 const BATCH_KEYS = 10_000;
 const KEYS_PER_COMMAND_MAX = 1000;
+const NO_NAME: Uint8Array = new Uint8Array(0);
 /** What a key takes beside its name and value, at least. */
 const KEY_BYTES_MIN = 8;
 /** A shorter text may be stored as a number. */
 const NUMBER_LENGTH_MAX = 20;
 
-/** The keys of the file that are in `slots`, in batches, without the tools' own. @throws RdbError */
+/** The keys of the file that are in `slots`, in batches, without the tools' own. Without names, each `key` is empty. @throws RdbError */
 export function* expectedKeys(
   chunks: Iterable<Uint8Array>,
   slots: SlotSet,
+  { withNames = true }: { readonly withNames?: boolean } = {},
 ): Generator<ExpectedKey[]> {
   const batch: ExpectedKey[] = [];
   const copies = new ByteCopies();
@@ -47,8 +49,8 @@ export function* expectedKeys(
     const { database, keyBytes, keyStart, keyEnd, expireAtMs } = head;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
     if (!slots.has(slot) || isToolKey(keyBytes, keyStart, keyEnd)) return null;
-    const key = copies.of(keyBytes, keyStart, keyEnd);
-    const bytes = KEY_BYTES_MIN + key.length + valueBytes;
+    const key = withNames ? copies.of(keyBytes, keyStart, keyEnd) : NO_NAME;
+    const bytes = KEY_BYTES_MIN + keyEnd - keyStart + valueBytes;
     return { slot, database, key, goneAtMs: endOf(expireAtMs), bytes };
   };
   let collection: ExpectedKey | null = null;

@@ -3,7 +3,7 @@
 import { type ClusterTask, keyCountOf, MigrationError } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
-import { ChangePlan } from './change-plan.ts';
+import { ChangePlan, keysAt } from './change-plan.ts';
 import { expectedKeys } from './expected-keys.ts';
 import type { MemoryLimit } from './headroom.ts';
 import type { BackupFolder, ShardBackup } from './manifest.ts';
@@ -17,8 +17,10 @@ export function* planRestore(
   missingOnly: boolean,
 ): ClusterTask<ChangePlan> {
   const plan = new ChangePlan(cluster, primaries, missingOnly);
+  // The plan looks up no key in an empty cluster.
+  const withNames = keysAt(primaries) > 0;
   for (const { file, slots } of shards) {
-    for (const keys of expectedKeys(folder.read(file), slots)) yield* plan.add(keys);
+    for (const keys of expectedKeys(folder.read(file), slots, { withNames })) yield* plan.add(keys);
   }
   return plan;
 }
