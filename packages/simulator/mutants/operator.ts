@@ -34,13 +34,22 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
   },
   {
     name: 'rewind-trusts-a-wrong-clock',
-    breaks:
-      'A rewind takes the first data that have its time, although a clock has shown that time again.',
+    breaks: 'After a clock was wrong for a moment, a rewind gives the data from before that.',
     edits: [
       {
         file: 'operator/src/rewind/search.ts',
         find: 'const meant = isLatest ? [latest] : shown;',
         replace: 'const meant = shown.slice(0, 1);',
+      },
+      {
+        file: 'operator/src/rewind/search.ts',
+        find: 'const doubts = meant.flatMap(',
+        replace: 'const doubts = [].flatMap(',
+      },
+      {
+        file: 'commands/src/services/propagation/stream-time.ts',
+        find: 'Math.abs(jumpMs) >= CLOCK_JUMP_MS_MIN',
+        replace: 'false',
       },
     ],
     options: { incidents: ['wrong-clock'] },
@@ -87,7 +96,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     ],
     options: { incidents: ['no-room'] },
     foundBy: ['S20'],
-    seedsMean: 3,
+    seedsMean: 4,
   },
 ];
 

@@ -14,11 +14,14 @@ import { correctClocks, drawClockError, setClocks, wallMsOf } from './wall-clock
 /** An idle primary notices a jump of its clock at its next tick. */
 const NOTICED_AFTER_MS = 250;
 
-/** The key had this number while the clock went from one time to the other. */
-interface Reading {
-  readonly number: number;
+interface Span {
   readonly fromMs: number;
   readonly toMs: number;
+}
+
+/** The key had this number while the clock went from one time to the other. */
+interface Reading extends Span {
+  readonly number: number;
 }
 
 type Until = RewindCommand['until'];
@@ -53,6 +56,15 @@ function* count(scene: Scene, dice: Dice, key: string): Story<Reading[]> {
     }
   }
   return readings;
+}
+
+/** What each two readings have in common. Most of these spans are empty. */
+function overlapsOf(readings: readonly Reading[]): Span[] {
+  return readings.flatMap((a, i) =>
+    readings
+      .slice(i + 1)
+      .map((b) => ({ fromMs: Math.max(a.fromMs, b.fromMs), toMs: Math.min(a.toMs, b.toMs) })),
+  );
 }
 
 /** Rewinds the key, and returns its number. It is -1 for a position before the counting. */
@@ -122,10 +134,16 @@ export function* rewindAfterWrongClock(scene: Scene, dice: Dice): Story {
   const readings = yield* count(scene, dice, key);
   // A rewind needs the data of all shards, and the clocks of the others were right.
   const lastMs = Math.min(...clocksOfOthers());
-  const times = readings
-    .map(({ fromMs, toMs }) => dice.between(fromMs + 1, toMs - 1))
-    .filter((atMs) => firstMs < atMs && atMs < lastMs);
-  for (const atMs of dice.sample(times, 2)) yield* goToReading(scene, dice, key, readings, atMs);
+  const timesIn = (spans: readonly Span[]): number[] =>
+    spans
+      .filter(({ fromMs, toMs }) => fromMs + 1 < toMs)
+      .map(({ fromMs, toMs }) => dice.between(fromMs + 1, toMs - 1))
+      .filter((atMs) => firstMs < atMs && atMs < lastMs);
+  const times = [
+    ...dice.sample(timesIn(overlapsOf(readings)), 1),
+    ...dice.shuffle(timesIn(readings)),
+  ];
+  for (const atMs of times.slice(0, 2)) yield* goToReading(scene, dice, key, readings, atMs);
   if (slots.length === 1 && dice.chance(0.5)) yield* undoFlush(scene, dice);
   correctClocks(scene);
 }
