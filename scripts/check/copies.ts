@@ -20,6 +20,7 @@ const OWN_VALUES: Table = {
   server: ['AofError', 'ExtensionError', 'LineError', 'NodesConfError'],
   // A caller's SlotSet would only look different in a log, a trace or a hash.
   simulator: [
+    'AdminError',
     'BusDecodeError',
     'BusEncodeError',
     'ImportError',

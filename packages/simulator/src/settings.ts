@@ -8,6 +8,7 @@ import { judgeOf } from './judges.ts';
 import { type Assumption, OPTION_RULES, type SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { incidentsOf } from './recommended-runs/incidents.ts';
+import { isOfOperator } from './recommended-runs/operator/incidents.ts';
 import { WORK_MS_MAX } from './recommended-runs/settings.ts';
 import { REGISTRY, type Registry } from './registry.ts';
 import { SECRET_FAULT_NAMES } from './world/directives.ts';
@@ -295,6 +296,8 @@ function checkRecommended(settings: Settings, drawn: SimulationOptions): void {
   if (other) throw new SettingsError(`'recommended' and '${other[0]}' exclude each other`);
   checkRange('the time of slow work in ms', drawn.workMs, 0, WORK_MS_MAX);
   chosen('incident', incidentsOf(drawn.cache), drawn.incidents ?? []);
+  const early = drawn.incidents?.slice(0, -1).find(isOfOperator);
+  if (early) throw new SettingsError(`the incident '${early}' sets clocks, so it must be the last`);
   if (drawn.fill !== 'some' && drawn.voters > 1) {
     throw new SettingsError(`the fill '${drawn.fill}' needs one voter`);
   }

@@ -59,3 +59,8 @@ test('seeds draw each incident of the operator, as the second of two', () => {
   expect(new Set(drawn.map(([, last]) => last))).toEqual(new Set(names));
   expect(drawn.filter(([first, , third]) => names.includes(first) || third)).toEqual([]);
 });
+
+test('no incident may follow one of the operator', () => {
+  const settings = { recommended: true, incidents: ['two-tools', 'no-room'] };
+  expect(() => optionsWith(1, settings)).toThrow("'two-tools' sets clocks, so it must be the last");
+});

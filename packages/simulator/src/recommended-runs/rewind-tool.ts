@@ -19,7 +19,7 @@ import type { Place } from '../world/contract.ts';
 import { passwordOf } from '../world/directives.ts';
 import { ToolProcess } from './tool-process.ts';
 
-const CHOICE = /(\d{4}-[\d:.T-]+Z)@([\w@-]+)/g;
+const POSITIONS = /Z@([\d@-]+)/g;
 
 class MemoryScratch implements Scratch {
   readonly #files = new Map<string, Uint8Array[]>();
@@ -46,6 +46,7 @@ export class RewindTool extends ToolProcess {
   undoMs: number | undefined;
   /** Of its plan, as `--json` prints them. */
   steps: readonly object[] = [];
+  readonly #until: RewindCommand['until'];
 
   /** `sent` gets each step of CLUSTER IMPORT that it sends. */
   constructor(
@@ -55,6 +56,7 @@ export class RewindTool extends ToolProcess {
     sent: (step: string) => void = () => undefined,
   ) {
     super(world, 'rewind');
+    this.#until = command.until;
     const { print } = this;
     let count = 0;
     const job = new Rewind(command, {
@@ -86,8 +88,10 @@ export class RewindTool extends ToolProcess {
   /** The positions that it has listed for an ambiguous time, as an operator reads them. */
   get choices(): { atMs: number; positions: string[] }[] {
     const [, list = ''] = /is ambiguous.*--dry-run(.*)/.exec(this.text) ?? [];
-    return [...list.matchAll(CHOICE)].map(([, time, names]) => ({
-      atMs: Date.parse(time),
+    const until = this.#until;
+    if (typeof until === 'string' || !('atMs' in until)) return [];
+    return [...list.matchAll(POSITIONS)].map(([, names]) => ({
+      atMs: until.atMs,
       positions: names.split('@'),
     }));
   }

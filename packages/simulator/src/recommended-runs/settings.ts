@@ -14,11 +14,11 @@ import type { Registry } from '../registry.ts';
 import { FULL_MEMORY_BYTES } from './filling.ts';
 import { incidentsOf } from './incidents.ts';
 import { PROXY_LINKS } from './one-server/link-faults.ts';
-import { OPERATOR_INCIDENTS } from './operator/incidents.ts';
+import { isOfOperator } from './operator/incidents.ts';
 
 export const WORK_MS_MAX = 600_000;
 const LONG_WORK_MS = 30_000;
-/** The share of runs with room for a second incident that get one of the operator. It comes last, because it leaves the history with wrong times. */
+/** The share of runs with room for a second incident that get one of the operator. */
 const OPERATOR_CHANCE = 0.8;
 
 const REWRITE: Fault = shardFault(
@@ -44,10 +44,6 @@ export function withRecommendedRows(registry: Registry, options?: SimulationOpti
 
 function faultsOfPreset(isCache = false): readonly Fault[] {
   return isCache ? CACHE_FAULTS : [REWRITE];
-}
-
-function isOfOperator(name: string): boolean {
-  return OPERATOR_INCIDENTS.some((one) => one.name === name);
 }
 
 /** Virtual time costs CPU time, so minutes are rare, and need a small cluster. */

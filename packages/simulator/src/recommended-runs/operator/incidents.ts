@@ -54,3 +54,8 @@ export const OPERATOR_INCIDENTS: readonly Incident[] = [
     play: withoutClients(rewindWithoutRoom),
   },
 ];
+
+/** Such an incident has to be the last one, because it leaves wrong times in the history. */
+export function isOfOperator(name: string): boolean {
+  return OPERATOR_INCIDENTS.some((one) => one.name === name);
+}

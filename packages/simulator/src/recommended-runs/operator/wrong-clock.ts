@@ -79,7 +79,7 @@ function* numberAt(scene: Scene, dice: Dice, key: string, until: Until): Story<n
 function* goToReading(scene: Scene, dice: Dice, key: string, all: Reading[], atMs: number): Story {
   const shown = all.filter(({ fromMs, toMs }) => fromMs < atMs && atMs < toMs);
   const wanted = [...new Set(shown.map(({ number }) => number))];
-  const subject = `the key had ${wanted.join(' and ')} at ${new Date(atMs).toISOString()}`;
+  const subject = `the key had ${wanted.join(' and ')} at ${atMs}`;
   const found = yield* numberAt(scene, dice, key, { atMs });
   if (typeof found === 'number') {
     demand('S18', wanted.join() !== `${found}` && `${subject}, and a rewind gives ${found}`);
