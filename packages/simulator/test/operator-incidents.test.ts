@@ -1,8 +1,10 @@
 // The model of S16, and which runs get an incident of the operator. mutants/operator.ts has the faults that whole runs find.
 
 import { expect, test } from 'vitest';
-import { optionsWith } from '../src/index.ts';
+import { optionsWith, stream } from '../src/index.ts';
+import { editFilesAmongFaults } from '../src/recommended-runs/operator/among-faults.ts';
 import { OPERATOR_INCIDENTS } from '../src/recommended-runs/operator/incidents.ts';
+import { HISTORY_LENGTH } from '../src/recommended-runs/operator/resets.ts';
 import { RevocationWatch } from '../src/recommended-runs/operator/revocation-watch.ts';
 
 const LOGIN = { user: 'default', password: 'old' };
@@ -63,4 +65,27 @@ test('seeds draw each incident of the operator, as the second of two', () => {
 test('no incident may follow one of the operator', () => {
   const settings = { recommended: true, incidents: ['two-tools', 'no-room'] };
   expect(() => optionsWith(1, settings)).toThrow("'two-tools' sets clocks, so it must be the last");
+});
+
+test('the faults never give the history the length that the incident `reset` sets by a flag', () => {
+  const sent = [];
+  const node = {
+    ...{ isUp: true, isServing: true, pod: { directives: {} } },
+    send: ([command]) => sent.push(...command),
+    server: {
+      cluster: { definitions: { settings: { isStored: true } } },
+      config: { users: { authenticate: () => null } },
+    },
+  };
+  const world = { history: { isHealed: false }, options: {} };
+  const story = editFilesAmongFaults(
+    { world, pods: { all: [node], active: [node] } },
+    stream(1, ''),
+  );
+  for (let step = 0; step < 100; step++) {
+    story.next();
+    sent.push(...Object.values(node.pod.directives));
+  }
+  expect(sent).toContain(HISTORY_LENGTH.name);
+  expect(sent).not.toContain(HISTORY_LENGTH.other);
 });

@@ -13,6 +13,8 @@ import { HISTORY_LENGTH } from './resets.ts';
 import { accepts } from './revocation-watch.ts';
 
 const STEP_MS = 400;
+/** The incident `reset` needs a length that the cluster has never had, because a flag with a replaced value is outdated. */
+const TWO_DAYS = '172800';
 
 function sendAnywhere({ pods, outcomes }: Scene, dice: Dice, command: string[]): void {
   const nodes = pods.active.filter(({ isServing }) => isServing);
@@ -26,11 +28,11 @@ function sendAnywhere({ pods, outcomes }: Scene, dice: Dice, command: string[]):
 }
 
 function changeHistoryLength(scene: Scene, dice: Dice): void {
-  const { name, other } = HISTORY_LENGTH;
+  const { name } = HISTORY_LENGTH;
   const isUndone = dice.chance(0.5);
-  if (dice.chance(0.6)) setFlag(dice.pick(scene.pods.all), name, isUndone ? null : other);
+  if (dice.chance(0.6)) setFlag(dice.pick(scene.pods.all), name, isUndone ? null : TWO_DAYS);
   else if (isUndone) sendAnywhere(scene, dice, ['CLUSTER', 'SETTINGS', 'RESET', name]);
-  else sendAnywhere(scene, dice, ['CONFIG', 'SET', 'slotmesh-scope', 'cluster', name, other]);
+  else sendAnywhere(scene, dice, ['CONFIG', 'SET', 'slotmesh-scope', 'cluster', name, TWO_DAYS]);
 }
 
 /** Users come by command, get a line in the files, and go by command. The machines that are down then keep the line. */
@@ -70,10 +72,10 @@ export function* editFilesAmongFaults(scene: Scene, dice: Dice): Story {
 
 /** S17, once the faults have ended. No change has asked for less than the founding's history. */
 export function shortHistory({ world, pods }: Scene): Verdict {
-  const { name, atFounding, other } = HISTORY_LENGTH;
+  const { name, atFounding } = HISTORY_LENGTH;
   if (world.options.cache) return null;
   return firstFault(pods.active, ({ index, server: { config } }) => {
     const value = config.text(name);
-    return value !== atFounding && value !== other && `${index} has ${name} ${value}`;
+    return value !== atFounding && value !== TWO_DAYS && `${index} has ${name} ${value}`;
   });
 }
