@@ -54,7 +54,7 @@ export interface KeyCommandOptions {
    */
   readonly online?: 'missing' | 'replace' | undefined;
   /** The name under which this run builds a value of several commands. Without it and `online`, a value is built in place. */
-  readonly stagingKeyOf?: (slot: number) => Uint8Array;
+  readonly stagingKeyOf?: ((slot: number) => Uint8Array) | undefined;
   /** Lasting strings of one slot become one MSET, which costs a node half as much as their SETs. */
   readonly joinsStrings?: boolean;
   /** Leaves out the keys for which it is false. */

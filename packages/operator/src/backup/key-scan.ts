@@ -1,9 +1,11 @@
 // Finds the keys of a running cluster that match a pattern.
 
+import { keySlot } from '@slotmesh/crc16-slots';
 import { listOf, textOf } from '@slotmesh/resp/internal';
 import { type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
+import type { KeyCommand } from './key-commands.ts';
 import { writerOf } from './slot-writer.ts';
 
 const KEYS_PER_CALL = 2000;
@@ -11,6 +13,10 @@ const KEYS_PER_CALL = 2000;
 export interface KeyName {
   readonly database: number;
   readonly key: Uint8Array;
+}
+
+export function commandOn(words: readonly string[], { database, key }: KeyName): KeyCommand {
+  return { slot: keySlot(key), database, command: [...words, key] };
 }
 
 /** `found` may get a key twice. Without `database`, all are searched. @throws MigrationError */

@@ -9,11 +9,14 @@ import {
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
 import { requirementsOf, searchDataOf } from '@slotmesh/rdb/internal';
+import { isToolKey } from './staging.ts';
 
 /** Push the chunks of a file, and call `end`. */
 export class RdbCensus {
   /** The keys in the slots that count. */
   keys = 0;
+  /** Those of them that are the tools' own. */
+  toolKeys = 0;
   databaseMax = 0;
   hasExpiringFields = false;
   /** The extensions and versions of types that its values need, as far as the values say. */
@@ -62,6 +65,7 @@ export class RdbCensus {
   #count({ database, keyBytes, keyStart, keyEnd }: RdbEntryHead): boolean {
     if (!this.#slots.has(keySlotOfRange(keyBytes, keyStart, keyEnd))) return false;
     this.keys++;
+    if (isToolKey(keyBytes, keyStart, keyEnd)) this.toolKeys++;
     this.databaseMax = Math.max(this.databaseMax, database);
     return true;
   }

@@ -27,6 +27,7 @@ import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/s
 import { keysAt } from './change-plan.ts';
 import { definitionRemarks, definitionSteps, type WantedDefinitions } from './definitions.ts';
 import { absentKeys, expectedKeys } from './expected-keys.ts';
+import { unlessForbidden } from './forbidden.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
 import type { KeyCommand } from './key-commands.ts';
 import { NOTE_EVERY_MS, sendKeys } from './key-sender.ts';
@@ -42,6 +43,7 @@ import { RdbCensus } from './rdb-census.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { planRestore, requireRoom } from './restore-plan.ts';
 import { RESTORE_SCOPE, RunMark, TAKEN_OVER } from './run-mark.ts';
+import type { Place } from './shared-staging.ts';
 import { ownerTable, writerOf } from './slot-writer.ts';
 import { isToolKey, POSITION_KEY, POSITION_SLOT, RUNS_KEY } from './staging.ts';
 
@@ -95,7 +97,14 @@ export function* restore(
     ? yield* lostPartOf(cluster, nodes, whole, options.slots, position)
     : whole;
   const isResumed = position?.backup === backup.id;
-  const mark = new RunMark({ scope: RESTORE_SCOPE, command: `restore ADDRESS ${folder.path}` });
+  const mark = new RunMark(
+    { scope: RESTORE_SCOPE, command: `restore ADDRESS ${folder.path}` },
+    {
+      places: () => (position?.lost === undefined ? [] : placesOf(backup)),
+      canBuildInPlace: !backup.lost,
+      note: (text) => run.note(text),
+    },
+  );
   const needsEmpty = !isResumed && !limits.replaceKeys && !options.missingOnly;
   const present = needsEmpty ? yield* dataKeysAt(cluster, primaries, mark) : 0;
   if (present > 0) {
@@ -158,6 +167,12 @@ export function* restore(
   };
 }
 
+function placesOf({ shards, censuses }: Backup): Place[] {
+  const length = 1 + Math.max(...censuses.map(({ databaseMax }) => databaseMax));
+  const slots = shards.flatMap((shard) => [...shard.slots]);
+  return Array.from({ length }, (_, database) => slots.map((slot) => ({ database, slot }))).flat();
+}
+
 /** A failed attempt may have left a connection in another database. */
 function* primariesOf(cluster: ClusterAccess): ClusterTask<LiveNode[]> {
   const primaries = ownersOf((yield* survey(cluster)).filter(isLive));
@@ -173,7 +188,8 @@ function* dataKeysAt(
 ): ClusterTask<number> {
   const keys = keysAt(primaries);
   if (keys === 0) return 0;
-  const [marks] = yield* writerOf(cluster, primaries)([onPositionKey('EXISTS', RUNS_KEY)]);
+  const lookup = writerOf(cluster, primaries)([onPositionKey('EXISTS', RUNS_KEY)]);
+  const [marks] = yield* unlessForbidden(lookup, [0]);
   return keys - Number(marks) - ((yield* mark.leftovers(cluster, primaries))?.length ?? 0);
 }
 
@@ -323,7 +339,8 @@ function* attempt(
       onPositionKey('SET', JSON.stringify({ ...next, limits, lost: backup.lost?.toString() })),
     ]);
   // The position is written before the mark, because a key of any other name would hide that a shard is lost.
-  if (!mark.isEntered) yield* save(position);
+  const wasEntered = mark.isEntered;
+  if (!wasEntered) yield* save(position);
   if (!(yield* mark.enter(cluster, primaries))) {
     // After a flush the cluster is incomplete. After another restore that has finished, it is not.
     const isFlushed =
@@ -331,18 +348,20 @@ function* attempt(
     if (isFlushed) yield* save(start);
     refuse(`${TAKEN_OVER}. Keep clients away, and let one restore run to its end`);
   }
-  yield* save(position);
+  if (wasEntered) yield* save(position);
   const loads = librariesOf(backup).map((code) => ['FUNCTION', 'LOAD', 'REPLACE', code]);
   // The healthy shards have the present code.
   const isFresh = !backup.lost || primaries.every(({ report }) => report.libraries?.size === 0);
   if (isFresh) for (const { id } of primaries) yield* cluster.command(id, loads);
   meter.restart(backup.shards.map((shard, i) => ({ ...shard, isDone: i < position.shard })));
+  // A position that 0.7.0 has saved counts these keys too. Writing some keys twice does no harm.
+  const toolKeys = backup.censuses.reduce((sum, census) => sum + census.toolKeys, 0);
   for (const [shard, { file, slots }] of backup.shards.entries()) {
     if (shard < position.shard) continue;
     const isSent = yield* sendKeys(cluster, nodes, {
       chunks: backup.folder.read(file),
       slots,
-      skip: shard === position.shard ? position.keys : 0,
+      skip: shard === position.shard ? Math.max(0, position.keys - toolKeys) : 0,
       online: backup.lost && 'missing',
       wants: (_database, key) => !isToolKey(key),
       stagingKeyOf: mark.stagingKeyOf,

@@ -6,13 +6,17 @@
 // 2. It deletes the staging keys of the other run.
 // 3. It deletes the field `ID`, which describes the other run.
 // A run looks for its own `ID active` before it renames a value of several pieces, so it never publishes what step 2 has cut short.
+//
+// If a command or a key that this needs is forbidden, the run has no mark. It builds its values in place, or while clients work, under the
+// staging keys of shared-staging.ts.
 
-import { keySlot } from '@slotmesh/crc16-slots';
 import { fieldsOf, infoOf, textOf } from '@slotmesh/resp/internal';
 import { type ClusterReply, type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
 import type { ClusterAccess, Command } from '@slotmesh/slot-migration/internal';
 import { isLive, type LiveNode, ownersOf, survey } from '../admin/survey.ts';
-import { type KeyName, scanKeys } from './key-scan.ts';
+import { isForbidden, unlessForbidden } from './forbidden.ts';
+import { commandOn, type KeyName, scanKeys } from './key-scan.ts';
+import { type Place, removeIdle, sharedStagingKeys } from './shared-staging.ts';
 import { writerOf } from './slot-writer.ts';
 import { POSITION_SLOT, RUNS_KEY, stagingKeyOf, stagingPrefixOf } from './staging.ts';
 
@@ -23,6 +27,17 @@ export interface RunDescription {
   /** Its command line, for operators. */
   readonly command: string;
 }
+
+export interface RunOptions {
+  /** Where the same command may have left staging keys without the id of a run. */
+  places(): readonly Place[];
+  /** The run needs RENAME only if it has a mark. */
+  readonly canBuildInPlace?: boolean;
+  note(text: string): void;
+}
+
+/** No run has this id. */
+const NO_ID = '0-0-0';
 
 /** All restores have one scope, because they share the position. */
 export const RESTORE_SCOPE = 'restore';
@@ -47,21 +62,33 @@ export function runsOf(reply: ClusterReply): Map<string, RunDescription> {
 
 export class RunMark {
   readonly #description: RunDescription;
+  readonly #options: RunOptions;
   /** Null until the run has entered. */
   #id: string | null = null;
   /** The process that has acknowledged the mark. Null while the run has none. */
   #keeper: string | null = null;
   #hasStaged = false;
+  #isForbidden = false;
+  /** Why the marks cannot be read. */
+  #listRefusal: MigrationError | null = null;
+  /** The staging keys without an id. Null until they are looked up. */
+  #shared: KeyName[] | null = null;
 
-  constructor(description: RunDescription) {
+  constructor(description: RunDescription, options: RunOptions) {
     this.#description = description;
+    this.#options = options;
   }
 
   get isEntered(): boolean {
     return this.#keeper !== null;
   }
 
-  readonly stagingKeyOf = (slot: number): Uint8Array => {
+  /** Read it after {@link enter}. Undefined for a run without a mark. */
+  get stagingKeyOf(): ((slot: number) => Uint8Array) | undefined {
+    return this.#isForbidden ? undefined : this.#ownStagingKeyOf;
+  }
+
+  readonly #ownStagingKeyOf = (slot: number): Uint8Array => {
     this.#hasStaged = true;
     return stagingKeyOf(slot, stagingPrefixOf(this.#id as string));
   };
@@ -72,27 +99,57 @@ export class RunMark {
     primaries: readonly LiveNode[],
   ): ClusterTask<KeyName[] | null> {
     const others = yield* this.#others(cluster, primaries);
-    return others.length === 0 ? null : yield* stagedBy(cluster, primaries, others);
+    const shared = yield* this.#sharedKeys(cluster, primaries);
+    if (others.length + shared.length === 0) return null;
+    return [...shared, ...(yield* unlessForbidden(stagedBy(cluster, primaries, others), []))];
   }
 
   /** Returns whether there was another run with this scope. */
   *takeOver(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
     const others = yield* this.#others(cluster, primaries);
-    if (others.length > 0) yield* remove(cluster, primaries, others, true);
-    return others.length > 0;
+    if (others.length > 0)
+      yield* unlessForbidden(remove(cluster, primaries, others, true), undefined);
+    const shared = yield* this.#sharedKeys(cluster, primaries);
+    yield* removeIdle(cluster, primaries, shared);
+    this.#shared = [];
+    return others.length + shared.length > 0;
   }
 
   /** Begins an attempt. Returns false if the run has lost its mark, and must end. */
   *enter(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
+    if (this.#isForbidden) return true;
     const owner = primaries.find(({ slots }) => slots.has(POSITION_SLOT));
     const keeper = owner?.report.info.get('run_id') ?? '';
     // Without durable writes, another process may never have got the mark.
     if (keeper === this.#keeper) return yield* this.#isActive(cluster, primaries);
-    this.#id ??= uniqueIdOf(primaries[0]);
-    const fields = [this.#id, JSON.stringify(this.#description), activeField(this.#id), '1'];
-    yield* onRuns(cluster, primaries, ['HSET', RUNS_KEY, ...fields]);
-    this.#keeper = keeper;
+    try {
+      if (this.#listRefusal !== null) throw this.#listRefusal;
+      if (this.#id === null) yield* this.#tryCommands(cluster, primaries);
+      this.#id ??= uniqueIdOf(primaries[0]);
+      const fields = [this.#id, JSON.stringify(this.#description), activeField(this.#id), '1'];
+      yield* onRuns(cluster, primaries, ['HSET', RUNS_KEY, ...fields]);
+      this.#keeper = keeper;
+    } catch (error) {
+      if (!isForbidden(error) || this.isEntered) throw error;
+      this.#isForbidden = true;
+      this.#id = null;
+      this.#options.note(
+        `Start no other restore or rewind until this one ends. It cannot mark its run, because ${error.message}`,
+      );
+    }
     return true;
+  }
+
+  /** Sends the commands that a run with a mark needs later, so that they change nothing. @throws MigrationError */
+  *#tryCommands(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    const key = stagingKeyOf(POSITION_SLOT, stagingPrefixOf(NO_ID));
+    const commands: Command[] = [
+      ['HDEL', RUNS_KEY, NO_ID],
+      ['SCAN', '0', 'COUNT', '1'],
+    ];
+    if (this.#options.canBuildInPlace) commands.push(['RENAME', key, key]);
+    const send = writerOf(cluster, primaries);
+    yield* send(commands.map((command) => ({ slot: POSITION_SLOT, database: 0, command })));
   }
 
   /** @throws MigrationError that passes, so that the next attempt's {@link enter} decides */
@@ -132,14 +189,25 @@ export class RunMark {
   }
 
   *#isActive(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
-    const command = ['HEXISTS', RUNS_KEY, activeField(this.#id as string)];
-    return (yield* onRuns(cluster, primaries, command)) === 1;
+    const fields = fieldsOf(yield* onRuns(cluster, primaries, LIST_RUNS));
+    return fields.has(activeField(this.#id as string));
+  }
+
+  *#sharedKeys(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<KeyName[]> {
+    this.#shared ??= yield* sharedStagingKeys(cluster, primaries, this.#options.places());
+    return this.#shared;
   }
 
   *#others(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<string[]> {
-    return [...runsOf(yield* onRuns(cluster, primaries, LIST_RUNS))]
-      .filter(([id, { scope }]) => id !== this.#id && scope === this.#description.scope)
-      .map(([id]) => id);
+    try {
+      return [...runsOf(yield* onRuns(cluster, primaries, LIST_RUNS))]
+        .filter(([id, { scope }]) => id !== this.#id && scope === this.#description.scope)
+        .map(([id]) => id);
+    } catch (error) {
+      if (!isForbidden(error)) throw error;
+      this.#listRefusal = error;
+      return [];
+    }
   }
 }
 
@@ -184,13 +252,7 @@ function* remove(
     yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids.map(activeField)]);
     const names = yield* stagedBy(cluster, primaries, ids);
     const send = writerOf(cluster, primaries);
-    yield* send(
-      names.map(({ database, key }) => ({
-        slot: keySlot(key),
-        database,
-        command: ['UNLINK', key],
-      })),
-    );
+    yield* send(names.map((name) => commandOn(['UNLINK'], name)));
   }
   yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids, ...ids.map(activeField)]);
 }

@@ -1,10 +1,11 @@
 // The keys of a rewind of some keys, and what happens to each.
 
-import { keySlot } from '@slotmesh/crc16-slots';
+import { keySlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { GlobPattern } from '@slotmesh/glob';
 import type { Fate } from '../backup/change-plan.ts';
 import type { KeyCommand } from '../backup/key-commands.ts';
-import type { KeyName } from '../backup/key-scan.ts';
+import { commandOn, type KeyName } from '../backup/key-scan.ts';
+import type { Place } from '../backup/shared-staging.ts';
 import { KeyTable } from './key-table.ts';
 import type { RewindCommand } from './ports.ts';
 
@@ -73,6 +74,17 @@ export class ChosenKeys {
     return mark === Mark.returns || mark === Mark.changes || mark === Mark.makesRoom;
   };
 
+  /** Each slot that has one of the keys, once for each database. */
+  places(): Place[] {
+    const places = new Map<number, Place>();
+    for (let row = 0; row < this.table.size; row++) {
+      const { database, key } = this.table.nameOf(row);
+      const slot = keySlot(key);
+      places.set(database * SLOT_COUNT + slot, { database, slot });
+    }
+    return [...places.values()];
+  }
+
   /** `words` followed by the key, for each row from `start` on that has one of the marks. */
   *commands(words: readonly string[], marks: readonly number[], start = 0): Generator<RowBatch> {
     const { table } = this;
@@ -85,8 +97,4 @@ export class ChosenKeys {
       if (rows.length > 0) yield { rows, commands, end };
     }
   }
-}
-
-export function commandOn(words: readonly string[], { database, key }: KeyName): KeyCommand {
-  return { slot: keySlot(key), database, command: [...words, key] };
 }

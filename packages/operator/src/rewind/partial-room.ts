@@ -8,10 +8,10 @@ import type { ClusterTask } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
 import type { ChangePlan } from '../backup/change-plan.ts';
-import type { KeyName } from '../backup/key-scan.ts';
+import { commandOn, type KeyName } from '../backup/key-scan.ts';
 import { memoryOf, noRoomText, sumOver } from '../backup/room.ts';
 import { writerOf } from '../backup/slot-writer.ts';
-import { type ChosenKeys, commandOn, Mark } from './chosen-keys.ts';
+import { type ChosenKeys, Mark } from './chosen-keys.ts';
 
 /** The commands in flight count against `maxmemory` too. */
 const COMMAND_BYTES_MAX: number = 2 * 1024 * 1024;

@@ -6,6 +6,7 @@ import { type ClusterAccess, count } from '@slotmesh/slot-migration/internal';
 import { isDurable } from '../admin/durable-state.ts';
 import type { LiveNode } from '../admin/survey.ts';
 import type { ChangePlan } from '../backup/change-plan.ts';
+import { unlessForbidden } from '../backup/forbidden.ts';
 import { sendKeys } from '../backup/key-sender.ts';
 import { RunMark, TAKEN_OVER } from '../backup/run-mark.ts';
 import { writerOf } from '../backup/slot-writer.ts';
@@ -53,7 +54,10 @@ export class PartialRewind {
     this.#job = job;
     this.#parts = parts;
     this.#keys = keys;
-    this.#mark = new RunMark({ scope, command: `rewind ADDRESS --until ${until} ${scope}` });
+    this.#mark = new RunMark(
+      { scope, command: `rewind ADDRESS --until ${until} ${scope}` },
+      { places: () => keys.places(), note: (text) => job.output.note(text) },
+    );
   }
 
   /** Changes nothing. @throws Disruption, ImportError */
@@ -111,7 +115,11 @@ export class PartialRewind {
     changes: ChangePlan,
   ): ClusterTask<boolean> {
     const leftovers = yield* this.#mark.leftovers(cluster, primaries);
-    const room = yield* planRoom(cluster, primaries, changes, this.#keys, leftovers ?? []);
+    // Without the sizes of the present values, nothing shows that the keys cannot fit.
+    const room = yield* unlessForbidden(
+      planRoom(cluster, primaries, changes, this.#keys, leftovers ?? []),
+      { refusal: null, makingRoom: 0 },
+    );
     if (room.refusal !== null)
       refuse(`${room.refusal}. ${this.#hasBegun ? '' : 'Nothing was changed. '}${WAYS_TO_ROOM}`);
     this.#changes = changes;
