@@ -113,6 +113,12 @@ export class ChangePlan {
     }
   }
 
+  /** Counts keys that are known to return. `slotBytes`: their memory by slot. */
+  addReturning(keys: number, slotBytes: Float64Array): void {
+    this.returning += keys;
+    for (let slot = 0; slot < SLOT_COUNT; slot++) this.addedBytes[slot] += slotBytes[slot];
+  }
+
   *#lookUp(send: Writer, keys: readonly SourceKey[]): ClusterTask<State[]> {
     const ask = (name: string, some: readonly SourceKey[]) =>
       send(some.map(({ slot, database, key }) => ({ slot, database, command: [name, key] })));

@@ -3,19 +3,12 @@
 // The keys that a cluster must have after the restore of an RDB file, and until when. Keeps no values.
 
 import { keySlotOfRange, SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
-import {
-  NO_EXPIRY,
-  type RdbEntryHead,
-  type RdbEntryVisitor,
-  type RdbRange,
-  RdbReader,
-  type RdbTime,
-  SKIP_COLLECTIONS,
-} from '@slotmesh/rdb';
+import { RdbReader } from '@slotmesh/rdb';
 import type { CommandArgument } from '@slotmesh/resp';
 import type { ClusterReply, ClusterTask } from '@slotmesh/slot-migration';
 import { ByteCopies } from './byte-copies.ts';
 import type { KeyCommand } from './key-commands.ts';
+import { measuringVisitor } from './key-measure.ts';
 import { isToolKey } from './staging.ts';
 
 export interface ExpectedKey extends Omit<KeyCommand, 'command'> {
@@ -32,10 +25,6 @@ const STEP_BYTES = 32 * 1024;
 const BATCH_KEYS = 10_000;
 const KEYS_PER_COMMAND_MAX = 1000;
 const NO_NAME: Uint8Array = new Uint8Array(0);
-/** What a key takes beside its name and value, at least. */
-const KEY_BYTES_MIN = 8;
-/** A shorter text may be stored as a number. */
-const NUMBER_LENGTH_MAX = 20;
 
 /** The keys of the file that are in `slots`, in batches, without the tools' own. Without names, each `key` is empty. @throws RdbError */
 export function* expectedKeys(
@@ -45,57 +34,25 @@ export function* expectedKeys(
 ): Generator<ExpectedKey[]> {
   const batch: ExpectedKey[] = [];
   const copies = new ByteCopies();
-  const expectationOf = (head: RdbEntryHead, valueBytes = 0): ExpectedKey | null => {
-    const { database, keyBytes, keyStart, keyEnd, expireAtMs } = head;
-    const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
-    if (!slots.has(slot) || isToolKey(keyBytes, keyStart, keyEnd)) return null;
-    const key = withNames ? copies.of(keyBytes, keyStart, keyEnd) : NO_NAME;
-    const bytes = KEY_BYTES_MIN + keyEnd - keyStart + valueBytes;
-    return { slot, database, key, goneAtMs: endOf(expireAtMs), bytes };
-  };
-  let collection: ExpectedKey | null = null;
-  /** Null while the collection has shown no field. */
-  let lastFieldMs: number | null = null;
-  let elementBytes = 0;
-  const packed = (_bytes: Uint8Array, start: number, end: number): void => {
-    elementBytes += end - start;
-  };
-  const element = ({ start, end }: RdbRange): true => {
-    elementBytes += textBytes(end - start);
-    return true;
-  };
-  const collections: RdbEntryVisitor = {
-    ...SKIP_COLLECTIONS,
-    ...{ listpack: packed, intset: packed, element, member: element },
-    streamNode: (_id, listpack) => void element(listpack),
-    string(head, _bytes, start, end) {
-      const key = expectationOf(head, textBytes(end - start));
-      if (key !== null) batch.push(key);
-    },
-    key(head) {
-      collection = expectationOf(head);
-      lastFieldMs = null;
-      elementBytes = 0;
-    },
-    field(field, value, expireAtMs) {
-      lastFieldMs = Math.max(lastFieldMs ?? 0, endOf(expireAtMs));
-      // A field that expires may be gone already.
-      return expireAtMs !== NO_EXPIRY || (element(field) && element(value));
-    },
-    end() {
-      if (collection === null) return true;
-      const goneAtMs = Math.min(collection.goneAtMs, lastFieldMs ?? Number.POSITIVE_INFINITY);
-      batch.push({ ...collection, goneAtMs, bytes: collection.bytes + elementBytes });
+  let [slot, database] = [0, 0];
+  let key = NO_NAME;
+  const collections = measuringVisitor({
+    begin(head) {
+      const { keyBytes, keyStart, keyEnd } = head;
+      slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
+      if (!slots.has(slot) || isToolKey(keyBytes, keyStart, keyEnd)) return false;
+      database = head.database;
+      if (withNames) key = copies.of(keyBytes, keyStart, keyEnd);
       return true;
     },
-  };
+    end: (goneAtMs, bytes) => void batch.push({ slot, database, key, goneAtMs, bytes }),
+  });
   const reader = new RdbReader({ collections, readsNewer: true });
   for (const chunk of chunks) {
     for (let at = 0; at < chunk.length; at += STEP_BYTES) {
       reader.push(chunk.subarray(at, at + STEP_BYTES));
       for (let event = reader.next(); event !== null; event = reader.next()) {
-        const key = event.kind === 'entry' ? expectationOf(event) : null;
-        if (key !== null) batch.push(key);
+        if (event.kind === 'entry') collections.entry(event);
       }
       if (batch.length >= BATCH_KEYS) yield batch.splice(0);
     }
@@ -126,12 +83,4 @@ export function* absentKeys(
   const doubted = lookups.flatMap(({ keys: own }, i) => (counts[i] === own.length ? [] : own));
   const replies = yield* send(doubted.map((one) => ({ ...one, command: ['EXISTS', one.key] })));
   return doubted.filter((_, i) => replies[i] === 0);
-}
-
-function textBytes(length: number): number {
-  return length > NUMBER_LENGTH_MAX ? length : 1;
-}
-
-function endOf(expireAtMs: RdbTime): number {
-  return expireAtMs === NO_EXPIRY ? Number.POSITIVE_INFINITY : Number(expireAtMs);
 }

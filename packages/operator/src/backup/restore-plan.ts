@@ -3,23 +3,39 @@
 import { type ClusterTask, keyCountOf, MigrationError } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
-import { ChangePlan, keysAt } from './change-plan.ts';
+import { ChangePlan, keysAt, timeMsOf } from './change-plan.ts';
 import { expectedKeys } from './expected-keys.ts';
 import type { MemoryLimit } from './headroom.ts';
 import type { BackupFolder, ShardBackup } from './manifest.ts';
+import type { RdbCensus } from './rdb-census.ts';
 import { memoryOf, noRoomText, sumOver } from './room.ts';
+
+interface PlannedFiles {
+  readonly folder: BackupFolder;
+  /** With `missingOnly`, a part of the files and of their slots. */
+  readonly shards: readonly ShardBackup[];
+  /** Of each whole file. */
+  readonly censuses: readonly RdbCensus[];
+}
 
 /** @throws MigrationError */
 export function* planRestore(
   cluster: ClusterAccess,
   primaries: readonly LiveNode[],
-  { folder, shards }: { readonly folder: BackupFolder; readonly shards: readonly ShardBackup[] },
+  { folder, shards, censuses }: PlannedFiles,
   missingOnly: boolean,
 ): ClusterTask<ChangePlan> {
   const plan = new ChangePlan(cluster, primaries, missingOnly);
   // The plan looks up no key in an empty cluster.
   const withNames = keysAt(primaries) > 0;
-  for (const { file, slots } of shards) {
+  const nowMs = Math.max(...primaries.map(timeMsOf));
+  for (const [i, { file, slots }] of shards.entries()) {
+    const census = withNames || missingOnly ? null : censuses[i];
+    if (census !== null && census.firstGoneAtMs > nowMs) {
+      // All keys of the file return, so it need not be read again.
+      plan.addReturning(census.keys - census.toolKeys, census.slotBytes);
+      continue;
+    }
     for (const keys of expectedKeys(folder.read(file), slots, { withNames })) yield* plan.add(keys);
   }
   return plan;

@@ -1,7 +1,7 @@
 // What a restore decides: its counts, its room, and the tools' own keys.
 
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Folder } from './folder.ts';
 import { Killed, Site } from './site.ts';
 
@@ -50,6 +50,25 @@ it('counts the keys that return, change, go and are skipped', () => {
     expired,
     expect.stringMatching(/^--missing-only skips 1 key of the backup.*: "key 1"\.$/),
   ]);
+});
+
+it('reads a file once to plan for an empty cluster, and again if one of its keys has expired', () => {
+  const command = backupOf((site) => {
+    site.fill(3);
+    site.ask('SET', keyForSlot(1, 'slotmesh:restore:'), 'piece');
+    site.ask('HSET', 'brief', 'field', '1');
+    site.ask('HPEXPIRE', 'brief', '60000', 'FIELDS', '1', 'field');
+  });
+  const read = vi.spyOn(command.folder, 'read');
+  const target = Site.formed(2);
+  const plan = () => {
+    read.mockClear();
+    const { lines } = target.run(target.admin().plan(command));
+    return [lines[1], read.mock.calls.filter(([name]) => name.endsWith('.rdb')).length];
+  };
+  expect(plan()).toEqual(['4 keys would return, 0 change and 0 go.', 1]);
+  target.servers.advance(61_000);
+  expect(plan()).toEqual(['3 keys would return, 0 change and 0 go.', 2]);
 });
 
 it('refuses a backup that cannot fit before any change', () => {
