@@ -7,14 +7,7 @@ import { type ClusterAccess, count, isFailure } from '@slotmesh/slot-migration/i
 import { isDurable } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { isRunning } from './service-guards.ts';
-import {
-  isLive,
-  isSingleShard,
-  type LiveNode,
-  ownersOf,
-  replicasOf,
-  type SurveyedNode,
-} from './survey.ts';
+import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from './survey.ts';
 
 export type SettingPairs = readonly (readonly [name: string, value: string])[];
 
@@ -119,9 +112,9 @@ const OUTAGES: readonly Rule[] = [
     if (!(needsReplicas && timeout <= period && replicasOf(all, node).length > 0)) return null;
     return `the replicas that ${node.name} needs for writes would keep losing their links, because repl-timeout (${timeout}) is not above repl-ping-replica-period (${period})`;
   },
-  (values, { node, all }) => {
+  (values, { all }) => {
     const isShort = numberIn(values, 'cluster-node-timeout') < NODE_TIMEOUT_MS_MIN;
-    if (!isShort || all.length === 1 || isSingleShard(node)) return null;
+    if (!isShort || all.length === 1) return null;
     return `cluster-node-timeout is in milliseconds, and below ${NODE_TIMEOUT_MS_MIN} the nodes take each other for failed`;
   },
   (values, { node }) => {

@@ -22,6 +22,11 @@ const values = (site: Site, name: string) =>
   range(3).map((node) => serverOf(site, node).config.text(name));
 
 describe('in a store', () => {
+  it('a node timeout that was meant in seconds needs --yes', () => {
+    const command = set('cluster-node-timeout', '15');
+    expect(() => planOf(protectedStore(), command)).toThrow(/is in milliseconds/);
+  });
+
   it('a value that locks the tool out is always refused, and the least one works', () => {
     const site = protectedStore();
     for (const command of [
