@@ -275,7 +275,18 @@ export class Config {
   #parse(directive: Directive, args: readonly string[], fromFile: FileContext | null): string {
     const current = this.textOf(directive);
     const value = directive.kind.parse(args, current, fromFile);
-    return directive.name === 'dir' ? this.#directories.find(value, current) : value;
+    return directive.name === 'dir' ? this.#findDirectory(value, current, fromFile) : value;
+  }
+
+  /** CONFIG REWRITE writes the full path of `--dir data` into the file. At the next start that flag still means the same folder. */
+  #findDirectory(path: string, current: string, fromFile: FileContext | null): string {
+    const directories = this.#directories;
+    try {
+      return directories.find(path, current);
+    } catch (error) {
+      if (fromFile === null || directories.find(path, directories.initial) !== current) throw error;
+      return current;
+    }
   }
 
   /** Has `apply` called after {@link set} has changed one of these directives. */
