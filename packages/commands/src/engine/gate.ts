@@ -121,7 +121,7 @@ export class Gate {
 
   /** A single shard has all slots, so the first key stands for the others. */
   #routeOf(cluster: ClusterPort, session: Session, request: CommandRoute): Route {
-    if (request.crossSlot && (cluster.singleShard?.isOn || cluster.automation?.awaitsShape))
+    if (request.crossSlot && (cluster.singleShard?.isOn || cluster.automation?.defersCrossing))
       request.crossSlot = false;
     return this.#skipsRouting(cluster, session) ? SERVE : cluster.route(request);
   }

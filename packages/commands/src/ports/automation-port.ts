@@ -10,6 +10,8 @@ export interface AutomationPort {
   readonly isFounding: boolean;
   /** The node cannot know yet whether it will be in a single shard, or have durable writes. @internal */
   readonly awaitsShape?: boolean;
+  /** The node serves no key, and its cluster may be a single shard. So the owner of the slots judges a command across slots. @internal */
+  readonly defersCrossing?: boolean;
   /** CLUSTER AUTOMATION, with the words after that. */
   command(session: Session, words: readonly string[]): OperatorOutcome;
   /** Whether a steward or a founder has opened this connection. */

@@ -217,6 +217,13 @@ export class Automation implements ClusterFeature, SelfManagement {
     return this.isFounding || (this.isOn && this.#parts.cluster.topology.census.voters === 0);
   }
 
+  /** A new node learns who owns the slots before it learns the single-shard mode. */
+  get defersCrossing(): boolean {
+    const { census, importingSlots } = this.#parts.cluster.topology;
+    const servesNothing = !this.#membership.hasRole && importingSlots.size === 0;
+    return this.awaitsShape || (this.isOn && servesNothing && census.voters === 1);
+  }
+
   get isRetired(): boolean {
     return this.#membership.standing === 'retired';
   }
