@@ -1,9 +1,9 @@
-// Mutants of the operator's incidents: docs/recommended.md. All are bugs of release 0.7.0.
+// Mutants of the operator's incidents: docs/recommended.md. A row without a source is a bug of release 0.7.0.
 
 import type { Mutant, SearchedMutant } from './mutant.ts';
 import { CALM_STORE } from './recommended.ts';
 
-const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
+const ROWS: readonly (Omit<SearchedMutant, 'source' | 'seedsMax'> & { source?: string })[] = [
   {
     name: 'old-file-revives-password',
     breaks: 'A machine that was down during a change of the password brings the revoked one back.',
@@ -17,6 +17,27 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     options: { incidents: ['old-files'] },
     foundBy: ['S16'],
     seedsMean: 2,
+  },
+  {
+    name: 'learned-users-are-not-saved',
+    source: 'S16',
+    breaks: 'A node confirms the users that it learns from another node, and does not save them.',
+    edits: [
+      {
+        file: 'server/src/features/definitions/synced-definitions.ts',
+        find: 'if (this.table.revision !== this.#savingRevision) this.update();',
+        replace: `if (this.table.revision !== this.#savingRevision) {
+          if (this.#parts.kind === 'users' && !this.#parts.membership.isComparing) {
+            this.#savingRevision = this.table.revision;
+            this.#saved(this.table.mark);
+          }
+          this.update();
+        }`,
+      },
+    ],
+    options: { incidents: ['old-files'] },
+    foundBy: ['S16'],
+    seedsMean: 4,
   },
   {
     name: 'reset-deletes-history',
@@ -101,8 +122,8 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
 ];
 
 export const OPERATOR: readonly Mutant[] = ROWS.map((row) => ({
-  ...row,
   source: 'release 0.7.0',
+  ...row,
   options: { ...CALM_STORE, ...row.options },
   seedsMax: 8 * row.seedsMean,
 }));

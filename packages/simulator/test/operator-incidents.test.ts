@@ -1,6 +1,7 @@
 // The model of S16, and which runs get an incident of the operator. mutants/operator.ts has the faults that whole runs find.
 
 import { expect, test } from 'vitest';
+import { Tally } from '../src/history/exemptions.ts';
 import { optionsWith, stream } from '../src/index.ts';
 import { editFilesAmongFaults } from '../src/recommended-runs/operator/among-faults.ts';
 import { OPERATOR_INCIDENTS } from '../src/recommended-runs/operator/incidents.ts';
@@ -11,22 +12,30 @@ const LOGIN = { user: 'default', password: 'old' };
 const SAVED_AFTER_MS = 2000;
 
 /** A node that has learned of a revocation at time 0. */
-function learned() {
-  const world = { nowMs: 0 };
+function learned(savedAfterMs = SAVED_AFTER_MS) {
+  const world = { nowMs: 0, history: { tally: new Tally() } };
   let line = 'old';
   const users = {
     get: () => ({ line }),
     authenticate: (_: string, password: string) => (password === line ? {} : null),
   };
-  const node = { index: 1, isUp: true, server: { config: { users } } };
+  const table = { isSaved: false, knows: () => true };
+  const server = { config: { users }, cluster: { definitions: { shared: () => table } } };
+  const node = { index: 1, isUp: true, server, disk: { read: () => null } };
   const watch = new RevocationWatch(world);
   const give = (password: string): void => {
     line = password;
     watch.settled(node);
   };
-  watch.revoke(LOGIN, [node], SAVED_AFTER_MS);
+  watch.revoke(LOGIN, [node], savedAfterMs);
   give('new');
-  return { world, node, watch, give };
+  const save = (): void => {
+    table.isSaved = true;
+    watch.settled(node);
+    table.isSaved = false;
+  };
+  const excused = () => [...world.history.tally.excused];
+  return { world, node, watch, give, save, excused };
 }
 
 test('a node must not accept a login again that it has begun to refuse', () => {
@@ -41,13 +50,37 @@ test('a restart excuses that only before the revocation can have been saved', ()
   late.world.nowMs = SAVED_AFTER_MS;
   for (const { watch, node } of [early, late]) watch.stopped(node);
   expect(() => early.give('old')).not.toThrow();
+  expect(early.excused()).toEqual([['S16 unsaved-revocation', 1]]);
   expect(() => late.give('old')).toThrow('again');
 });
 
-test('a node that has lost its folder learns anew, once', () => {
+test.each([SAVED_AFTER_MS, Infinity])('no stop excuses a saved revocation (limit: %d)', (ms) => {
+  const { watch, node, give, save } = learned(ms);
+  save();
+  watch.stopped(node);
+  expect(() => give('old')).toThrow('again');
+});
+
+test.each(['stopped', 'losingFiles'])('the exemption for %s ends with a save', (event) => {
+  const { watch, node, give, save } = learned();
+  watch[event](node);
+  save();
+  expect(() => give('old')).toThrow('again');
+});
+
+test('the loss of the data alone excuses nothing', () => {
   const { watch, node, give } = learned();
+  node.disk.read = () => new Uint8Array(1);
+  watch.losingFiles(node);
+  expect(() => give('old')).toThrow('again');
+});
+
+test('a node that has lost its folder learns anew, once', () => {
+  const { watch, node, give, save, excused } = learned();
+  save();
   watch.losingFiles(node);
   give('old');
+  expect(excused()).toEqual([['S16 lost-revocation', 1]]);
   give('new');
   expect(() => give('old')).toThrow('again');
 });

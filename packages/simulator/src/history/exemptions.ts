@@ -51,6 +51,11 @@ export const EXCUSED_RULES = {
   'delayed-write': 'S13',
   evicted: 'N16 S9',
   'forgotten-messages': 'S10',
+  'unsaved-revocation': 'S16',
+  'lost-revocation': 'S16',
+  'interrupted-tool': 'S19',
+  'half-replaced': 'S19',
+  'shared-room': 'S20',
 } as const;
 
 export type ExemptionName = keyof typeof EXCUSED_RULES;

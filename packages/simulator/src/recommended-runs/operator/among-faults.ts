@@ -61,7 +61,7 @@ export function* editFilesAmongFaults(scene: Scene, dice: Dice): Story {
     do yield* step();
     while (dice.chance(0.7));
     if (isOver()) return;
-    // A disk may fail to save the revocation.
+    // A disk may fail for any time, so only the save ends `unsaved-revocation`.
     revocations.revoke(login, pods.all, Number.POSITIVE_INFINITY);
     sendAnywhere(scene, dice, ['ACL', 'DELUSER', login.user]);
     for (const node of pods.all) if (node.isUp && dice.chance(0.5)) setFlag(node, 'user', null);

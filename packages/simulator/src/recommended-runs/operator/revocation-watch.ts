@@ -1,8 +1,9 @@
 // Checks S16 at each event. The model is one bit for each node and revoked login: the node has accepted it, and then refused it.
+// The exemptions `unsaved-revocation` and `lost-revocation` let a node forget.
 
 import { demand } from '../../join-runs/rules.ts';
 import type { ClusterWorld } from '../../world/cluster-world.ts';
-import type { Observer } from '../../world/contract.ts';
+import { NODES_FILE, type Observer } from '../../world/contract.ts';
 import type { SimulatedNode } from '../../world/simulated-node.ts';
 
 export interface Login {
@@ -15,6 +16,10 @@ interface Standing {
   line: string | undefined;
   /** When the node learned of the revocation. Null while it accepts the login. */
   learnedMs: number | null;
+  /** Whether the node has saved the revocation. */
+  isSaved: boolean;
+  /** What lets the node accept the login once more. It ends when the node has saved the revocation. */
+  exemption: 'unsaved-revocation' | 'lost-revocation' | null;
 }
 
 interface Revocation {
@@ -27,6 +32,12 @@ export function accepts({ server }: SimulatedNode, { user, password }: Login): b
   return server.config.users.authenticate(user, password) !== null;
 }
 
+/** Whether the node's table has an entry for the user, and is on the disk. A deleted user has an entry too. */
+function hasSaved({ server }: SimulatedNode, { user }: Login): boolean {
+  const table = server.cluster?.definitions?.shared('users');
+  return !!table && table.knows(user) && 'isSaved' in table && table.isSaved === true;
+}
+
 export class RevocationWatch implements Observer {
   readonly #world: ClusterWorld;
   #revoked: Revocation[] = [];
@@ -35,7 +46,7 @@ export class RevocationWatch implements Observer {
     this.#world = world;
   }
 
-  /** To be called before the first step of the revocation. A node that stops sooner than `savedAfterMs` after it has learned may forget. */
+  /** To be called before the first step of the revocation. A node that has learned has `savedAfterMs` to save that. */
   revoke(login: Login, nodes: readonly SimulatedNode[], savedAfterMs: number): void {
     this.#revoked.push({ login, savedAfterMs, standings: new Map() });
     for (const node of nodes) this.settled(node);
@@ -57,30 +68,44 @@ export class RevocationWatch implements Observer {
     for (const { login, standings } of this.#revoked) {
       const line = node.server.config.users.get(login.user)?.line;
       const standing = standings.get(node);
-      if (standing !== undefined && standing.line === line) continue;
-      if (accepts(node, login)) {
-        demand(
-          'S16',
-          typeof standing?.learnedMs === 'number' &&
-            `${node.index} accepts the revoked login ${login.user} ${login.password} again`,
-        );
-        standings.set(node, { line, learnedMs: null });
+      const hasChanged = standing === undefined || standing.line !== line;
+      if (hasChanged && accepts(node, login)) {
+        if (standing?.exemption) this.#world.history.tally.excuse('S16', standing.exemption);
+        else
+          demand(
+            'S16',
+            typeof standing?.learnedMs === 'number' &&
+              `${node.index} accepts the revoked login ${login.user} ${login.password} again`,
+          );
+        standings.set(node, { line, learnedMs: null, isSaved: false, exemption: null });
       } else if (standing !== undefined) {
         standing.line = line;
-        standing.learnedMs ??= this.#world.nowMs;
+        if (hasChanged) standing.learnedMs ??= this.#world.nowMs;
+        if (standing.learnedMs === null || standing.isSaved || !hasSaved(node, login)) continue;
+        standing.isSaved = true;
+        standing.exemption = null;
       }
     }
   }
 
   stopped(node: SimulatedNode): void {
     for (const { standings, savedAfterMs } of this.#revoked) {
-      const learnedMs = standings.get(node)?.learnedMs ?? null;
-      if (learnedMs !== null && this.#world.nowMs - learnedMs < savedAfterMs)
-        standings.delete(node);
+      const standing = standings.get(node);
+      if (standing === undefined || standing.learnedMs === null || standing.isSaved) continue;
+      if (this.#world.nowMs - standing.learnedMs < savedAfterMs)
+        standing.exemption ??= 'unsaved-revocation';
     }
   }
 
   losingFiles(node: SimulatedNode): void {
-    for (const { standings } of this.#revoked) standings.delete(node);
+    // The file of the users is lost only together with nodes.conf.
+    if (node.disk.read(NODES_FILE) !== null) return;
+    for (const { standings } of this.#revoked) {
+      const standing = standings.get(node);
+      if (standing === undefined) continue;
+      // A start without the user teaches the node nothing.
+      if (standing.learnedMs === null) standings.delete(node);
+      else standings.set(node, { ...standing, isSaved: false, exemption: 'lost-revocation' });
+    }
   }
 }

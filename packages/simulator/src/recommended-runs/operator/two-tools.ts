@@ -123,11 +123,13 @@ class TwoTools {
     raiseLimit?.();
     const isSameRewind = this.#jobs.every(({ list, source }) => list === 'a' && source === 'past');
     for (const { ending, text } of tools) {
+      if (ending === 'done' || ending === 'killed') continue;
       // A rewind takes over from another one with the same keys.
       const isReplaced = isSameRewind && text.includes('another run');
-      const lacksRoom = isFull && /memory/i.test(text);
-      const mayFail = ending === 'killed' || hasCrash || isReplaced || lacksRoom;
-      demand('S19', ending !== 'done' && !mayFail && `a tool ends with ${ending}: ${text}`);
+      const { tally } = scene.world.history;
+      if (isFull && /memory/i.test(text)) tally.excuse('S20', 'shared-room');
+      else if (hasCrash || isReplaced) tally.excuse('S19', 'interrupted-tool');
+      else demand('S19', `a tool ends with ${ending}: ${text}`);
     }
     return { tools, halfwayMs };
   }
@@ -173,14 +175,16 @@ class TwoTools {
       const [reply] = yield* this.#scene.insist([['LRANGE', this.#keyOf(list), '0', '-1']]);
       const elements = reply as string[];
       const jobs = this.#jobs.filter((job) => job.list === list);
-      const mayLack =
-        !jobs.some((job) => done.includes(job)) ||
-        jobs.some((job) => job.deletesFirst && !done.includes(job));
+      if (elements.length === 0 && !jobs.some((job) => done.includes(job))) continue;
+      if (elements.length === 0 && jobs.some((job) => job.deletesFirst && !done.includes(job))) {
+        this.#scene.world.history.tally.excuse('S19', 'half-replaced');
+        continue;
+      }
       const allowed = jobs.map(({ source }) => elementsOf(list, source).join());
       const sources = [...new Set(elements.map((element) => element.replace(/\d+/, '')))];
       demand(
         'S19',
-        !(elements.length === 0 ? mayLack : allowed.includes(elements.join())) &&
+        !allowed.includes(elements.join()) &&
           `list ${list} has ${elements.length} of ${ELEMENTS} elements, from [${sources}]`,
       );
     }
