@@ -21,6 +21,8 @@ export interface KeyTransfer extends Omit<KeyCommandOptions, 'version' | 'joinsS
   isStopped(): boolean;
   /** The nodes have acknowledged this many wanted keys from the start of the file. Another pass may `skip` them. */
   acknowledged(keysDone: number): ClusterTask<void>;
+  /** Runs once after each batch, and so before `acknowledged` and the next batch. It throws if the run must write no more. */
+  afterBatch?(): ClusterTask<void>;
   /** Runs when all pieces of a staged value are acknowledged, before it is renamed. It throws if the value may have lost a piece. */
   beforePublish?(): ClusterTask<void>;
   /** Gets the progress of a value that takes so long that the count of keys stands still. */
@@ -59,6 +61,7 @@ export function* sendKeys(
     }
     if (publishes && transfer.beforePublish) yield* transfer.beforePublish();
     yield* batches.during(write(commands));
+    if (transfer.afterBatch) yield* transfer.afterBatch();
     parts = keysDone === keysSent ? parts + commands.length : 0;
     if (parts === 0 || cluster.nowMs >= noteAtMs) {
       if (parts > 0) transfer.note?.(`A large value: ${count(parts, 'part')} written so far.`);

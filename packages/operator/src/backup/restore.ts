@@ -3,7 +3,7 @@
 // The position is kept in a key of the cluster, because the folder may be read-only. An attempt reads it and continues there.
 // If a primary was replaced or restarted, acknowledged commands may be lost, and the restore starts over.
 // At the end every key is looked up, because keys may have been deleted since they were written.
-// A second restore takes over from the first one, as run-mark.ts describes.
+// A later restore or rewind takes over from it, as run-mark.ts describes.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { RdbError } from '@slotmesh/rdb';
@@ -330,7 +330,8 @@ function* attempt(
   const write = writerOf(cluster, primaries);
   const start = { backup: backup.id, ...stateOf(primaries), shard: 0, keys: 0 };
   const stored = yield* readPosition(cluster, primaries);
-  const isResumed = stored?.backup === backup.id && stored.primaries === start.primaries;
+  const isResumed =
+    stored?.backup === backup.id && stored.primaries === start.primaries && !mark.followsStoppedRun;
   const position = isResumed ? stored : start;
   headroom.learn(nodes, stored?.limits);
   const { limits } = headroom;
@@ -341,6 +342,7 @@ function* attempt(
   // The position is written before the mark, because a key of any other name would hide that a shard is lost.
   const wasEntered = mark.isEntered;
   if (!wasEntered) yield* save(position);
+  mark.followsStoppedRun = false;
   if (!(yield* mark.enter(cluster, primaries))) {
     // After a flush the cluster is incomplete. After another restore that has finished, it is not.
     const isFlushed =
@@ -367,9 +369,9 @@ function* attempt(
       stagingKeyOf: mark.stagingKeyOf,
       isStopped: run.isStopped,
       note: (text) => run.note(text),
+      afterBatch: () => mark.requireActive(cluster, primaries),
       beforePublish: () => mark.requireIntact(cluster, primaries),
       *acknowledged(keys) {
-        yield* mark.requireActive(cluster, primaries);
         yield* save({ ...position, shard, keys });
         meter.keysCopied(keys);
       },

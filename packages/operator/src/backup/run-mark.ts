@@ -1,11 +1,13 @@
 // The mark of one run of a restore, or of a rewind of some keys. It gives the run staging keys of its own, and lets `check` and the
 // next run find what a killed run has left.
 //
-// A run cannot know whether another one was killed or is only slow. So it takes over from every run with the same scope:
+// A run cannot know whether another one was killed or is only slow. So it takes over from every run that may write one of its keys:
 // 1. It deletes the field `ID active` of the other run. A full node allows that.
 // 2. It deletes the staging keys of the other run.
-// 3. It deletes the field `ID`, which describes the other run.
-// A run looks for its own `ID active` before it renames a value of several pieces, so it never publishes what step 2 has cut short.
+// 3. It deletes the field `ID`, which describes the other run, if it does all the work of that run. Otherwise `check` keeps naming it.
+// It does so again after it has written its own mark, so of two runs that start together at least one sees the other.
+// A run looks for its own `ID active` after each batch, and before it renames a value of several pieces, so it never publishes what
+// step 2 has cut short.
 //
 // If a command or a key that this needs is forbidden, the run has no mark. It builds its values in place, or while clients work, under the
 // staging keys of shared-staging.ts.
@@ -16,6 +18,7 @@ import type { ClusterAccess, Command } from '@slotmesh/slot-migration/internal';
 import { isLive, type LiveNode, ownersOf, survey } from '../admin/survey.ts';
 import { isForbidden, unlessForbidden } from './forbidden.ts';
 import { commandOn, type KeyName, scanKeys } from './key-scan.ts';
+import { covers, type KeyChoice, mayOverlap } from './run-scope.ts';
 import { type Place, removeIdle, sharedStagingKeys } from './shared-staging.ts';
 import { writerOf } from './slot-writer.ts';
 import { POSITION_SLOT, RUNS_KEY, stagingKeyOf, stagingPrefixOf } from './staging.ts';
@@ -24,8 +27,18 @@ import { POSITION_SLOT, RUNS_KEY, stagingKeyOf, stagingPrefixOf } from './stagin
 export interface RunDescription {
   /** Which keys it writes. */
   readonly scope: string;
+  /** Missing for a restore, which may write any key. */
+  readonly keys?: KeyChoice;
   /** Its command line, for operators. */
   readonly command: string;
+}
+
+/** Another run that this one takes over from. */
+interface OtherRun {
+  readonly id: string;
+  /** This run does all of its work. */
+  readonly isCovered: boolean;
+  readonly isActive: boolean;
 }
 
 export interface RunOptions {
@@ -41,7 +54,7 @@ const NO_ID = '0-0-0';
 
 /** All restores have one scope, because they share the position. */
 export const RESTORE_SCOPE = 'restore';
-export const TAKEN_OVER: string = `another run of this command has taken over, or the key ${RUNS_KEY} was deleted or evicted`;
+export const TAKEN_OVER: string = `another run that may write the same keys has taken over, or the key ${RUNS_KEY} was deleted or evicted. The keys may be a mix of both runs`;
 /** The command that reads all marks. */
 export const LIST_RUNS: readonly string[] = ['HGETALL', RUNS_KEY];
 
@@ -50,9 +63,9 @@ export function runsOf(reply: ClusterReply): Map<string, RunDescription> {
   const runs = new Map<string, RunDescription>();
   for (const [id, value] of fieldsOf(reply)) {
     try {
-      const { scope, command } = JSON.parse(textOf(value));
+      const { scope, command, keys } = JSON.parse(textOf(value));
       if (typeof scope === 'string' && typeof command === 'string')
-        runs.set(id, { scope, command });
+        runs.set(id, { scope, command, keys });
     } catch {
       // The field describes no run.
     }
@@ -61,6 +74,10 @@ export function runsOf(reply: ClusterReply): Map<string, RunDescription> {
 }
 
 export class RunMark {
+  /** How often the mark was written. Before each time, another run may have changed keys unnoticed. */
+  entries = 0;
+  /** Set when this run replaces one that a third run had stopped. That run may have changed the keys that were done. */
+  followsStoppedRun = false;
   readonly #description: RunDescription;
   readonly #options: RunOptions;
   /** Null until the run has entered. */
@@ -93,7 +110,7 @@ export class RunMark {
     return stagingKeyOf(slot, stagingPrefixOf(this.#id as string));
   };
 
-  /** The staging keys of other runs with this scope. Null if there is no such run. Changes nothing. */
+  /** The staging keys of the runs that this one would take over from. Null if there is no such run. Changes nothing. */
   *leftovers(
     cluster: ClusterAccess,
     primaries: readonly LiveNode[],
@@ -101,18 +118,16 @@ export class RunMark {
     const others = yield* this.#others(cluster, primaries);
     const shared = yield* this.#sharedKeys(cluster, primaries);
     if (others.length + shared.length === 0) return null;
-    return [...shared, ...(yield* unlessForbidden(stagedBy(cluster, primaries, others), []))];
+    const ids = others.map(({ id }) => id);
+    return [...shared, ...(yield* unlessForbidden(stagedBy(cluster, primaries, ids), []))];
   }
 
-  /** Returns whether there was another run with this scope. */
-  *takeOver(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
-    const others = yield* this.#others(cluster, primaries);
-    if (others.length > 0)
-      yield* unlessForbidden(remove(cluster, primaries, others, true), undefined);
+  /** Needs no mark, so it works in a full node, and may make room there. */
+  *takeOver(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    yield* this.#stopOthers(cluster, primaries);
     const shared = yield* this.#sharedKeys(cluster, primaries);
     yield* removeIdle(cluster, primaries, shared);
     this.#shared = [];
-    return others.length + shared.length > 0;
   }
 
   /** Begins an attempt. Returns false if the run has lost its mark, and must end. */
@@ -128,7 +143,9 @@ export class RunMark {
       this.#id ??= uniqueIdOf(primaries[0]);
       const fields = [this.#id, JSON.stringify(this.#description), activeField(this.#id), '1'];
       yield* onRuns(cluster, primaries, ['HSET', RUNS_KEY, ...fields]);
+      yield* this.#stopOthers(cluster, primaries);
       this.#keeper = keeper;
+      this.entries++;
     } catch (error) {
       if (!isForbidden(error) || this.isEntered) throw error;
       this.#isForbidden = true;
@@ -172,17 +189,19 @@ export class RunMark {
   /** The run has renamed all that it has staged. */
   *leave(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
     this.#keeper = null;
-    if (this.#id !== null) yield* remove(cluster, primaries, [this.#id], false);
+    if (this.#id !== null) yield* forget(cluster, primaries, [this.#id]);
     this.#hasStaged = false;
   }
 
-  /** The run ends early. If the cluster does not let it clean up, the mark stays for the next run. */
+  /** The run ends early. The mark stays for the next run if another run has stopped this one, or if the cluster does not let it clean up. */
   *abandon(cluster: ClusterAccess): ClusterTask<void> {
     if (this.#id === null) return;
     this.#keeper = null;
     try {
       const primaries = ownersOf((yield* survey(cluster)).filter(isLive));
-      yield* remove(cluster, primaries, [this.#id], this.#hasStaged);
+      const isActive = yield* this.#isActive(cluster, primaries);
+      if (this.#hasStaged) yield* stop(cluster, primaries, [this.#id]);
+      if (isActive) yield* forget(cluster, primaries, [this.#id]);
     } catch (error) {
       if (!(error instanceof MigrationError)) throw error;
     }
@@ -198,11 +217,28 @@ export class RunMark {
     return this.#shared;
   }
 
-  *#others(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<string[]> {
+  *#stopOthers(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    const others = yield* this.#others(cluster, primaries);
+    if (others.length === 0) return;
+    const idsOf = (runs: readonly OtherRun[]) => runs.map(({ id }) => id);
+    const covered = others.filter(({ isCovered }) => isCovered);
+    this.followsStoppedRun ||= covered.some(({ isActive }) => !isActive);
+    yield* unlessForbidden(stop(cluster, primaries, idsOf(others)), undefined);
+    if (covered.length > 0)
+      yield* unlessForbidden(forget(cluster, primaries, idsOf(covered)), undefined);
+  }
+
+  *#others(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<OtherRun[]> {
+    const own = this.#description;
     try {
-      return [...runsOf(yield* onRuns(cluster, primaries, LIST_RUNS))]
-        .filter(([id, { scope }]) => id !== this.#id && scope === this.#description.scope)
-        .map(([id]) => id);
+      const reply = yield* onRuns(cluster, primaries, LIST_RUNS);
+      const fields = fieldsOf(reply);
+      return [...runsOf(reply)].flatMap(([id, { scope, keys }]) => {
+        const isCovered = own.keys && keys ? covers(own.keys, keys) : scope === own.scope;
+        const isActive = fields.has(activeField(id));
+        const isRival = isActive && mayOverlap(own.keys ?? {}, keys ?? {});
+        return id !== this.#id && (isCovered || isRival) ? [{ id, isCovered, isActive }] : [];
+      });
     } catch (error) {
       if (!isForbidden(error)) throw error;
       this.#listRefusal = error;
@@ -242,17 +278,21 @@ function* stagedBy(
   return names;
 }
 
-function* remove(
+/** Steps 1 and 2. */
+function* stop(
   cluster: ClusterAccess,
   primaries: readonly LiveNode[],
   ids: readonly string[],
-  mayHaveStaged: boolean,
 ): ClusterTask<void> {
-  if (mayHaveStaged) {
-    yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids.map(activeField)]);
-    const names = yield* stagedBy(cluster, primaries, ids);
-    const send = writerOf(cluster, primaries);
-    yield* send(names.map((name) => commandOn(['UNLINK'], name)));
-  }
+  yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids.map(activeField)]);
+  const names = yield* stagedBy(cluster, primaries, ids);
+  yield* writerOf(cluster, primaries)(names.map((name) => commandOn(['UNLINK'], name)));
+}
+
+function* forget(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+  ids: readonly string[],
+): ClusterTask<void> {
   yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids, ...ids.map(activeField)]);
 }

@@ -22,7 +22,7 @@ import { compareChosen, type PastPart } from './past.ts';
 const FULL_ATTEMPTS_MAX = 3;
 const FULL_DELAY_MS = 1000;
 const TAKES_OVER =
-  'This takes over from an unfinished run for the same keys, and removes its temporary keys.';
+  'This takes over from an unfinished run that may write the same keys, and removes its temporary keys.';
 const WAYS_TO_ROOM = 'Raise maxmemory, delete keys, or choose fewer keys with --match';
 
 /** What a rewind of some keys will do. */
@@ -40,6 +40,8 @@ export class PartialRewind {
   readonly #mark: RunMark;
   /** Null while the cluster has to be compared. */
   #changes: ChangePlan | null = null;
+  /** The entries of the mark before the comparison. Only a comparison under the present mark is safe from other runs. */
+  #comparedAt = 0;
   #makingRoom = 0;
   /** How far it is: the next row to delete, and the written keys of each part. */
   #nextRow = 0;
@@ -51,11 +53,16 @@ export class PartialRewind {
   /** `until` is the time as the command line takes it. */
   constructor(job: Job, parts: readonly PastPart[], keys: ChosenKeys, until: string) {
     const scope = flagsOf(keys.scope);
+    const { match, missingOnly, database } = keys.scope;
     this.#job = job;
     this.#parts = parts;
     this.#keys = keys;
     this.#mark = new RunMark(
-      { scope, command: `rewind ADDRESS --until ${until} ${scope}` },
+      {
+        scope,
+        keys: { match, missingOnly, database },
+        command: `rewind ADDRESS --until ${until} ${scope}`,
+      },
       { places: () => keys.places(), note: (text) => job.output.note(text) },
     );
   }
@@ -65,10 +72,7 @@ export class PartialRewind {
     const changes = yield* this.#compare();
     const hasFormer = yield* this.#findRoom(changes);
     const remarks: string[] = [];
-    if (hasFormer) {
-      remarks.push(TAKES_OVER);
-      this.#changes = null;
-    }
+    if (hasFormer) remarks.push(TAKES_OVER);
     if (this.#makingRoom > 0) remarks.push(makingRoomText(this.#makingRoom));
     return { changes, remarks, hasWork: hasFormer || !changes.isEmpty };
   }
@@ -96,6 +100,7 @@ export class PartialRewind {
 
   *#compare(): Task<ChangePlan> {
     this.#changes = null;
+    this.#comparedAt = this.#mark.entries;
     this.#nextRow = 0;
     this.#written = this.#parts.map(() => 0);
     this.#receivers.clear();
@@ -130,33 +135,39 @@ export class PartialRewind {
   *#attempt(signal: StopSignal, progressed: () => void): Task<void> {
     const [job, mark] = [this.#job, this.#mark];
     if (!this.#hasBegun) {
-      // The other run may have written since the plan.
-      if (yield* onCluster(job, (cluster, primaries) => mark.takeOver(cluster, primaries)))
-        this.#changes = null;
-      // Clients have worked while the operator was asked.
-      const announced = this.#makingRoom;
-      yield* this.#findRoom(this.#changes ?? (yield* this.#compare()));
-      if (this.#makingRoom > announced) job.output.note(makingRoomText(this.#makingRoom));
+      yield* onCluster(job, (cluster, primaries) => mark.takeOver(cluster, primaries));
       // A full node refuses the mark. The deletions need none, and may make room for it.
       yield* failureOf(onCluster(job, (cluster, primaries) => mark.enter(cluster, primaries)));
+      // Clients and other runs may have written since the plan.
+      const announced = this.#makingRoom;
+      yield* this.#findRoom(yield* this.#compare());
+      if (this.#makingRoom > announced) job.output.note(makingRoomText(this.#makingRoom));
       this.#hasBegun = true;
     }
-    if (this.#changes === null) yield* this.#findRoom(yield* this.#compare());
-    yield* onCluster(job, (...access) => this.#change(signal, progressed, ...access));
+    for (;;) {
+      if (this.#changes === null) yield* this.#findRoom(yield* this.#compare());
+      if (yield* onCluster(job, (...access) => this.#change(signal, progressed, ...access))) break;
+      // The deletions have made the room, although a node may still be freeing it.
+      if (this.#changes !== null) this.#changes = yield* this.#compare();
+    }
     yield* onCluster(job, (cluster, primaries) => this.#finish(cluster, primaries));
   }
 
+  /** Returns false if the keys have to be compared again. */
   *#change(
     signal: StopSignal,
     progressed: () => void,
     cluster: ClusterAccess,
     primaries: readonly LiveNode[],
     nodes: readonly LiveNode[],
-  ): ClusterTask<void> {
+  ): ClusterTask<boolean> {
     const [{ output }, keys, mark, written] = [this.#job, this.#keys, this.#mark, this.#written];
     const { returning, changing } = this.#changes as ChangePlan;
     this.#followReceivers(primaries);
-    if (mark.isEntered) yield* this.#enter(cluster, primaries);
+    if (mark.isEntered && !(yield* this.#enter(cluster, primaries))) {
+      this.#changes = null;
+      return false;
+    }
     const send = writerOf(cluster, primaries);
     const doomed = [Mark.goes, Mark.makesRoom];
     for (const { commands, end } of keys.commands(['UNLINK'], doomed, this.#nextRow)) {
@@ -166,17 +177,18 @@ export class PartialRewind {
       this.#nextRow = end;
       progressed();
     }
-    if (returning + changing === 0) return;
-    yield* this.#enter(cluster, primaries);
+    if (returning + changing === 0) return true;
+    if (!(yield* this.#enter(cluster, primaries))) return false;
     for (const [i, { slots, chunks }] of this.#parts.entries()) {
       yield* sendKeys(cluster, nodes, {
         ...{ chunks: chunks(), slots, skip: written[i], wants: keys.isWritten },
         online: keys.scope.missingOnly ? 'missing' : 'replace',
         stagingKeyOf: mark.stagingKeyOf,
         isStopped: () => signal.isStopped,
+        afterBatch: () => mark.requireActive(cluster, primaries),
         beforePublish: () => mark.requireIntact(cluster, primaries),
+        // biome-ignore lint/correctness/useYield: a rewind keeps its progress in memory
         *acknowledged(keysDone) {
-          yield* mark.requireActive(cluster, primaries);
           written[i] = keysDone;
           progressed();
           const keysWritten = written.reduce((sum, one) => sum + one, 0);
@@ -186,11 +198,14 @@ export class PartialRewind {
       });
       signal.check();
     }
+    return true;
   }
 
-  *#enter(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+  /** Returns whether the comparison still holds. */
+  *#enter(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
     if (!(yield* this.#mark.enter(cluster, primaries)))
-      throw new ImportError('IMPORT_FAILED', TAKEN_OVER);
+      throw new ImportError('IMPORT_FAILED', `${TAKEN_OVER}. Run the one that you want again`);
+    return this.#mark.entries === this.#comparedAt;
   }
 
   *#finish(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {

@@ -121,11 +121,11 @@ class TwoTools {
     yield 200;
     yield scene.rest('S19');
     raiseLimit?.();
-    const isSameRewind = this.#jobs.every(({ list, source }) => list === 'a' && source === 'past');
+    const mayOverlap = this.#jobs[1].list === 'a' || this.#jobs[1].source === 'backup';
     for (const { ending, text } of tools) {
       if (ending === 'done' || ending === 'killed') continue;
-      // A rewind takes over from another one with the same keys.
-      const isReplaced = isSameRewind && text.includes('another run');
+      // A run takes over from another one that may write the same keys. A restore may write any key.
+      const isReplaced = mayOverlap && text.includes('another run');
       const { tally } = scene.world.history;
       if (isFull && /memory/i.test(text)) tally.excuse('S20', 'shared-room');
       else if (hasCrash || isReplaced) tally.excuse('S19', 'interrupted-tool');

@@ -1,0 +1,124 @@
+// Two runs of a restore or of a rewind of some keys, of which the later one takes over if they may write the same keys.
+
+import { expect, it } from 'vitest';
+import { covers, mayOverlap } from '../../src/backup/run-scope.ts';
+import { RUNS_KEY } from '../../src/backup/staging.ts';
+import { Folder } from '../admin/folder.ts';
+import { Killed, type Site } from '../admin/site.ts';
+import { primaries, range, until } from './joined.ts';
+import { protectedStore } from './protected.ts';
+import { rewind } from './rewind-tool.ts';
+
+/** They travel in several batches. */
+const KEYS = range(60).map((i) => `k:${i}`);
+
+/** Gives each key a value that begins with the letter, and returns a time at which they have it. */
+function fill(site: Site, letter: string, keys = KEYS) {
+  for (const key of keys) site.ask('SET', key, letter.repeat(100_000));
+  site.servers.advance(20);
+  const atMs = Math.floor(site.servers.nodes[0].wallMs);
+  site.servers.advance(20);
+  return { atMs };
+}
+
+function scene() {
+  const site = protectedStore(1, { 'slotmesh-secret-file': '' });
+  site.seed = primaries(site)[0];
+  const [a, b] = [fill(site, 'A'), fill(site, 'B')];
+  fill(site, 'C');
+  return { site, a, b };
+}
+
+const lettersOf = (site: Site) =>
+  [...new Set(KEYS.map((key) => site.ask('GETRANGE', key, '0', '0')))].sort().join('');
+const marksOf = (site: Site) => String(site.ask('HVALS', RUNS_KEY));
+
+/** Runs `act` when the first batch of values has arrived, and the tool waits for its replies. */
+function afterBatch(site: Site, act: () => void) {
+  let hasActed = false;
+  return ([name]: readonly unknown[]) => {
+    if (hasActed || !/^M?SET$/.test(String(name))) return;
+    hasActed = true;
+    until(site, () => lettersOf(site) === 'AC');
+    act();
+  };
+}
+
+it.each([
+  [{ match: 'k*' }, { match: 'k:*' }, true, true],
+  [{ match: 'k:*' }, { match: 'k*' }, true, false],
+  [{ match: 'k*x' }, { match: 'k:*' }, true, false],
+  [{ match: 'a:*' }, { match: 'b:*' }, false, false],
+  [{ match: 'k:1' }, { match: 'k:10' }, false, false],
+  [{ match: '*0' }, { match: 'k:10' }, true, true],
+  [{ match: '\\k*' }, { match: '[jk]:*' }, true, false],
+  [{ match: 'k:*:a' }, { match: 'k:*:b' }, false, false],
+  [{ match: 'k:[0-4]*' }, { match: 'k:[^0-4]*' }, false, false],
+  [{ match: 'k:?' }, { match: 'k:??*' }, false, false],
+  [{ match: '*a*' }, { match: '*b*' }, true, false],
+  [{ match: 'a*é' }, { match: '*b??' }, true, false],
+  [{ database: 1 }, { database: 2 }, false, false],
+  [{ database: 1 }, { match: 'k*' }, true, false],
+  [{ match: '*' }, { database: 1, missingOnly: true }, true, true],
+  [{ missingOnly: true }, { match: 'k*' }, true, false],
+])('%j and %j may overlap: %s; the first covers the second: %s', (a, b, overlaps, isCovered) => {
+  expect([mayOverlap(a, b), mayOverlap(b, a), covers(a, b)]).toEqual([
+    overlaps,
+    overlaps,
+    isCovered,
+  ]);
+});
+
+it.each([
+  ['k*', false],
+  ['k:?*', true],
+])('a rewind of %s stops one of k:*, whose mark stays: %s', (match, stays) => {
+  const { site, a, b } = scene();
+  const onSent = afterBatch(site, () => rewind(site, { until: b, match }));
+  expect(() => rewind(site, { until: a, match: 'k:*', onSent })).toThrow('another run');
+  expect(lettersOf(site)).toBe('B');
+  expect(marksOf(site).includes("--match 'k:*'")).toBe(stays);
+  rewind(site, { until: a, match: 'k:*' });
+  expect([lettersOf(site), marksOf(site)]).toEqual(['A', '']);
+});
+
+it('a rewind gives all its keys although another one has run between its plan and its mark', () => {
+  const { site, a } = scene();
+  const c = fill(site, 'C');
+  fill(site, 'D', KEYS.slice(30));
+  let hasRun = false;
+  const onSent = ([name]: readonly unknown[]) => {
+    if (hasRun || name !== 'HDEL') return;
+    hasRun = true;
+    rewind(site, { until: a, match: 'k*' });
+  };
+  rewind(site, { until: c, match: 'k:*', onSent });
+  expect([hasRun, lettersOf(site)]).toEqual([true, 'C']);
+});
+
+it('a restore stops a rewind', () => {
+  const { site, a } = scene();
+  const folder = new Folder();
+  site.operate({ name: 'backup', folder });
+  const restore = () => site.operate({ name: 'restore', folder }, { replaceKeys: true });
+  const onSent = afterBatch(site, restore);
+  expect(() => rewind(site, { until: a, match: 'k:*', onSent })).toThrow('another run');
+  expect(lettersOf(site)).toBe('C');
+  expect(marksOf(site)).toContain("--match 'k:*'");
+});
+
+it('a killed restore blocks no rewind, and starts over after it', () => {
+  const { site, a } = scene();
+  const folder = new Folder();
+  site.operate({ name: 'backup', folder });
+  const restore = () => site.operate({ name: 'restore', folder }, { replaceKeys: true });
+  site.onChange = () => {
+    if (/"keys":[1-9]/.test(String(site.ask('GET', 'slotmesh:restore')))) throw new Killed();
+  };
+  expect(restore).toThrow(Killed);
+  site.onChange = () => undefined;
+  rewind(site, { until: a, match: 'k:*' });
+  expect(lettersOf(site)).toBe('A');
+  expect(restore()?.outcome).toBe('done');
+  expect([lettersOf(site), site.ask('KEYS', 'slotmesh:*')]).toEqual(['C', []]);
+});
