@@ -54,6 +54,8 @@ export class ChangePlan {
   readonly skippedKeys: string[] = [];
   /** By slot: the memory of the keys that return or change. */
   readonly addedBytes: Float64Array = new Float64Array(SLOT_COUNT);
+  /** By slot: the keys of the files whose names the cluster has. */
+  readonly existingKeys: Uint32Array = new Uint32Array(SLOT_COUNT);
   readonly #missingOnly: boolean;
   /** Null if the cluster is empty, so that no key has to be looked up. */
   readonly #send: Writer | null;
@@ -142,6 +144,7 @@ export class ChangePlan {
   }
 
   #count(key: SourceKey, state: State): Fate {
+    if (state !== 'missing') this.existingKeys[key.slot]++;
     if (key.goneAtMs <= this.#clocks[key.slot]) {
       this.expired++;
       if (state === 'missing' || this.#missingOnly) return 'expired';

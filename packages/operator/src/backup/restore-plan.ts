@@ -10,7 +10,7 @@ import type { BackupFolder, ShardBackup } from './manifest.ts';
 import type { RdbCensus } from './rdb-census.ts';
 import { memoryOf, noRoomText, sumOver } from './room.ts';
 
-interface PlannedFiles {
+export interface PlannedFiles {
   readonly folder: BackupFolder;
   /** With `missingOnly`, a part of the files and of their slots. */
   readonly shards: readonly ShardBackup[];

@@ -25,11 +25,13 @@ import { surveyLoaded } from '../admin/loads.ts';
 import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import { keysAt } from './change-plan.ts';
+import { crowdedStores, overfullText, requireRoomBeside } from './crowded-stores.ts';
 import { definitionRemarks, definitionSteps, type WantedDefinitions } from './definitions.ts';
 import { absentKeys, expectedKeys } from './expected-keys.ts';
 import { unlessForbidden } from './forbidden.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
 import type { KeyCommand } from './key-commands.ts';
+import type { KeyName } from './key-scan.ts';
 import { NOTE_EVERY_MS, sendKeys } from './key-sender.ts';
 import { lostShards } from './lost-shards.ts';
 import {
@@ -106,7 +108,11 @@ export function* restore(
     },
   );
   const needsEmpty = !isResumed && !limits.replaceKeys && !options.missingOnly;
-  const present = needsEmpty ? yield* dataKeysAt(cluster, primaries, mark) : 0;
+  const headroom = new Headroom(run, backup.shards);
+  headroom.learn(nodes, position?.limits);
+  const toolKeys =
+    needsEmpty || headroom.limits.length > 0 ? yield* toolKeysAt(cluster, primaries, mark) : [];
+  const present = needsEmpty ? keysAt(primaries) - toolKeys.length : 0;
   if (present > 0) {
     refuse(
       `the cluster has ${count(present, 'key')}. Empty it first, or use --replace-keys, which overwrites those that the backup has, or --missing-only for a lost shard`,
@@ -116,13 +122,18 @@ export function* restore(
   yield* requireCapable(cluster, primaries, backup);
   const keys = backup.shards.reduce((sum, shard) => sum + shard.keys, 0);
   const libraries = librariesOf(backup).length;
-  const headroom = new Headroom(run, backup.shards);
   let isDone = backup.lost?.count === 0;
   const changes = yield* retry(run, function* () {
     return yield* planRestore(cluster, yield* primariesOf(cluster), backup, !!backup.lost);
   });
-  headroom.learn(nodes, position?.limits);
   requireRoom(primaries, changes, headroom.limits, position !== null);
+  const crowded = crowdedStores(primaries, changes, headroom.limits, toolKeys);
+  const freed = { replaced: backup.lost ? null : backup, toolKeys };
+  // An interrupted restore has changed keys already, and may have left a raised limit that only a run lowers.
+  for (const store of position === null ? crowded : [])
+    yield* retry(run, function* () {
+      yield* requireRoomBeside(cluster, yield* primariesOf(cluster), store, changes, freed);
+    });
   const counts = isDone ? [] : [changes.summary, ...changes.omissions('of the backup')];
   const step: Step = {
     kind: 'work',
@@ -138,6 +149,10 @@ export function* restore(
       } finally {
         if (!isDone) yield* mark.abandon(cluster);
       }
+      const overfull = isDone ? yield* retry(run, () => overfullText(cluster, crowded)) : null;
+      if (overfull === null) return;
+      const rest = later.length > 0 ? ', and restore again for the users and settings' : '';
+      refuse(`all keys are written, but ${overfull}. Raise maxmemory or delete keys${rest}`);
     },
   };
   // The users come last, because the one of this command may lose its rights.
@@ -180,17 +195,22 @@ function* primariesOf(cluster: ClusterAccess): ClusterTask<LiveNode[]> {
   return primaries;
 }
 
-/** The number of keys, without those that an unfinished restore has left. */
-function* dataKeysAt(
+/** The keys that unfinished runs have left. */
+function* toolKeysAt(
   cluster: ClusterAccess,
   primaries: readonly LiveNode[],
   mark: RunMark,
-): ClusterTask<number> {
-  const keys = keysAt(primaries);
-  if (keys === 0) return 0;
+): ClusterTask<KeyName[]> {
+  if (keysAt(primaries) === 0) return [];
   const lookup = writerOf(cluster, primaries)([onPositionKey('EXISTS', RUNS_KEY)]);
-  const [marks] = yield* unlessForbidden(lookup, [0]);
-  return keys - Number(marks) - ((yield* mark.leftovers(cluster, primaries))?.length ?? 0);
+  // The command counts the position too. Both keys are small and have one slot, so either name may stand for the other.
+  const [found] = yield* unlessForbidden(lookup, [0]);
+  return [
+    ...[POSITION_KEY, RUNS_KEY]
+      .slice(0, Number(found))
+      .map((name) => ({ database: 0, key: new TextEncoder().encode(name) })),
+    ...((yield* mark.leftovers(cluster, primaries)) ?? []),
+  ];
 }
 
 function* lostPartOf(

@@ -187,7 +187,6 @@ export class PartialRewind {
         isStopped: () => signal.isStopped,
         afterBatch: () => mark.requireActive(cluster, primaries),
         beforePublish: () => mark.requireIntact(cluster, primaries),
-        // biome-ignore lint/correctness/useYield: a rewind keeps its progress in memory
         *acknowledged(keysDone) {
           written[i] = keysDone;
           progressed();
