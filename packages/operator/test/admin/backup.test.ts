@@ -209,8 +209,11 @@ describe('restore looks up what it has written', () => {
 
   it('and fails if a client deletes keys meanwhile', () => {
     const { command, target, other } = sites();
-    let writes = 0;
-    target.onChange = () => ++writes === 30 && target.call(other, 'FLUSHALL');
+    target.onChange = () => {
+      if (keyCountOf(target, [other]) === 0) return;
+      target.onChange = () => undefined;
+      target.call(other, 'FLUSHALL');
+    };
     expect(() => target.operate(command)).toThrow('Keep clients away');
     target.operate(command);
     expect(keyCountOf(target, [0, 1])).toBe(40);
