@@ -10,7 +10,7 @@ const ROWS: readonly (Omit<SearchedMutant, 'source' | 'seedsMax'> & { source?: s
     edits: [
       {
         file: 'server/src/features/definitions/flag-rule.ts',
-        find: "if (replaced === 'sinceStart') return keep(true);",
+        find: "if (replaced === 'sinceStart' || replaced === 'revoked') return keep(true);",
         replace: '',
       },
     ],

@@ -23,9 +23,9 @@ export function awaitSettings(context: CommandContext): void {
   awaitDefinitions(context, 'users');
 }
 
-/** The ACL file has the present users, so the next start must not take it for a change. */
-export function noteUsersInFile({ server }: CommandContext): void {
-  server.ports.cluster?.definitions?.written?.(['users']);
+/** The ACL file has the present users, so the next start must not take it for a change. `isLoaded`: the node has read them from there. */
+export function noteUsersInFile({ server }: CommandContext, isLoaded: boolean): void {
+  server.ports.cluster?.definitions?.written?.(['users'], isLoaded);
 }
 
 /** The reply of this command waits until the changes so far are saved, here and on the nodes that answer. */

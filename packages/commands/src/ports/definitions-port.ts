@@ -32,8 +32,11 @@ export interface DefinitionsPort {
   founding?(): void;
   /** This node joins a cluster, which says whether it stores its users and settings. @internal */
   endStoring?(): void;
-  /** The files of this node's configuration now have its present users, or its present settings. @internal */
-  written?(kinds: readonly ('users' | 'settings')[]): void;
+  /**
+   * The files of this node's configuration now have its present users, or its present settings. With `isLoaded` the node has read them
+   * from there, so they are the operator's edit. @internal
+   */
+  written?(kinds: readonly ('users' | 'settings')[], isLoaded?: boolean): void;
   /** For CLUSTER INFO. */
   fields(): InfoField[];
 }

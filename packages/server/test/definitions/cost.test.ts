@@ -93,6 +93,9 @@ it('a deletion does not sort all remembered deletions', () => {
 describe('a file with appended saves', () => {
   it('has every confirmed change after a crash, and is whole after a clean stop', () => {
     const site = siteWith(100);
+    // The founding has nearly doubled a file. Each is written anew, so that it has room for the next saves.
+    for (const { disk } of site.nodes) disk.files.delete(`/${FILE}`);
+    site.run(0, 'ACL SETUSER bob on');
     site.run(0, 'ACL SETUSER alice on');
     site.run(1, 'ACL DELUSER tenant7');
     const users = site.users();

@@ -1,33 +1,38 @@
 import { describe, expect, it } from 'vitest';
 import { compareEntries, EntryTable } from '../../src/features/definitions/entries.ts';
 import { decide } from '../../src/features/definitions/flag-rule.ts';
-import { USER_STEPS_MAX, whenReplaced } from '../../src/features/definitions/replaced-values.ts';
+import {
+  REVOCATIONS_MAX,
+  USER_STEPS_MAX,
+  whenReplaced,
+} from '../../src/features/definitions/replaced-values.ts';
 import { judgeUser, userPastOf } from '../../src/features/definitions/user-flags.ts';
 
 // Letters are values, `-` is no flag or the default, and `?` is a cluster that has chosen nothing. The results are for a flag whose
-// value was replaced never, before the previous start, and since. `+`: the cluster stores the result. `!`: the flag is outdated.
+// value was replaced never, before the previous start, and since, and for one that a command has revoked.
+// `+`: the cluster stores the result. `!`: the flag is outdated.
 const TABLE = `
-  flag saved stored  never before since
-  -    -     ?       -     -      -
-  -    -     -       -     -      -
-  -    -     a       a     a      a
-  -    a     ?       -     -      -
-  -    a     -       -     -      -
-  -    a     a       -+    -+     a!
-  -    a     b       b     b      b
-  a    -     ?       a+    a+     a+
-  a    -     -       a+    a+     -!
-  a    -     a       a     a      a
-  a    -     b       a+    a+     b!
-  a    a     ?       a     a      a
-  a    a     -       -     -!     -!
-  a    a     a       a     a      a
-  a    a     b       b     b!     b!
-  a    b     ?       a+    a+     a+
-  a    b     -       a+    a+     -!
-  a    b     a       a     a      a
-  a    b     b       a+    a+     b!
-  a    b     c       a+    a+     c!
+  flag saved stored  never before since revoked
+  -    -     ?       -     -      - -
+  -    -     -       -     -      - -
+  -    -     a       a     a      a a
+  -    a     ?       -     -      - -
+  -    a     -       -     -      - -
+  -    a     a       -+    -+     a! a!
+  -    a     b       b     b      b b
+  a    -     ?       a+    a+     a+ a+
+  a    -     -       a+    a+     -! -!
+  a    -     a       a     a      a a
+  a    -     b       a+    a+     b! b!
+  a    a     ?       a     a      a a
+  a    a     -       -     -!     -! -!
+  a    a     a       a     a      a a
+  a    a     b       b     b!     b! b!
+  a    b     ?       a+    a+     a+ a+
+  a    b     -       a+    a+     -! -!
+  a    b     a       a     a      a a
+  a    b     b       a+    a+     b! b!
+  a    b     c       a+    a+     c! c!
 `;
 const ROWS = TABLE.trim()
   .split('\n')
@@ -36,7 +41,7 @@ const ROWS = TABLE.trim()
 const valueIn = (word: string) => (word === '-' ? null : word);
 
 function resultsOf(flag: string, saved: string[], stored: string, isApart = false): string[] {
-  return (['never', 'beforeStart', 'sinceStart'] as const).map((replaced) => {
+  return (['never', 'beforeStart', 'sinceStart', 'revoked'] as const).map((replaced) => {
     const { value, isNew, isOutdated } = decide({
       ...{ flag: valueIn(flag), saved: saved.map(valueIn), isApart, replaced },
       stored: stored === '?' ? undefined : valueIn(stored),
@@ -108,7 +113,7 @@ describe('the version of a changed flag', () => {
 describe('the past of an entry', () => {
   it('takes every value for replaced once it has forgotten one, until the next start', () => {
     const table = newTable();
-    for (let i = 0; i <= USER_STEPS_MAX; i++) table.change(shop(`on #${i}`), 1);
+    for (let i = 0; i <= USER_STEPS_MAX; i++) table.changeByFlag(shop(`on #${i}`), true);
     const when = (value: string, seen = false) =>
       whenReplaced(table.get('shop'), seen ? table.get('shop') : undefined, [value]);
     expect([when('#0'), when('#0', true), when('#new')]).toEqual([
@@ -116,7 +121,7 @@ describe('the past of an entry', () => {
       'beforeStart',
       'never',
     ]);
-    for (let i = 100; i < 1000; i++) table.change(shop(`on #${i}`), 1);
+    for (let i = 100; i < 1000; i++) table.changeByFlag(shop(`on #${i}`), true);
     expect([when('#0'), when('#new'), when('#new', true)]).toEqual([
       'sinceStart',
       'sinceStart',
@@ -125,13 +130,28 @@ describe('the past of an entry', () => {
     expect(table.get('shop')?.past?.split(' ')).toHaveLength(USER_STEPS_MAX + 1);
   });
 
+  it('keeps the latest revocations beyond its steps', () => {
+    const table = newTable();
+    for (let i = 0; i <= REVOCATIONS_MAX + USER_STEPS_MAX + 1; i++)
+      table.change(shop(`on #${i}`), 1);
+    const when = (value: string) => whenReplaced(table.get('shop'), table.get('shop'), [value]);
+    expect(['#0', '#1', `#${REVOCATIONS_MAX}`].map(when)).toEqual(['never', 'revoked', 'revoked']);
+  });
+
+  it('ends a revocation when a command gives the password back and a flag replaces it', () => {
+    const table = newTable();
+    for (const text of ['on #1', 'on #2', 'on #1']) table.change(shop(text), 1);
+    table.changeByFlag(shop('on #3'), true);
+    expect(whenReplaced(table.get('shop'), table.get('shop'), ['#1'])).toBe('beforeStart');
+  });
+
   it('is completed for a change that 0.7.0 has made', () => {
     const [released, table] = [new EntryTable(() => 7), newTable()];
     for (const text of ['on #1', 'on #2']) {
       released.change(shop(text), 1);
       table.merge(released.all());
     }
-    expect(whenReplaced(table.get('shop'), undefined, ['#1'])).toBe('sinceStart');
+    expect(whenReplaced(table.get('shop'), undefined, ['#1'])).toBe('revoked');
     expect(table.digest).toBe(released.digest);
   });
 });
@@ -158,6 +178,7 @@ describe('a changed line of a user', () => {
       'on #4',
     ],
     ['brings no withdrawn rights', 'on #1', ['on +get #1', 'off #1'], 'on +get #2', 'off #2'],
+    ['turns no user on with new keys', 'on ~a #1', ['off ~a #1'], 'on ~b #1', 'off ~b #1'],
     ['brings no deleted user', 'on #1', [null], 'on +get #2', null],
     ['creates no user that a command has deleted since', null, ['on #1', null], 'on #2', null],
     ['deletes its user when it is removed', 'on #1', many, null, null],
@@ -169,4 +190,18 @@ describe('a changed line of a user', () => {
     const start = { kind: 'users', name: 'shop', flag, saved: [saved], seen: undefined } as const;
     expect(judgeUser(users, start, table.get('shop')).text).toBe(result);
   });
+
+  it.each([1, 2 * USER_STEPS_MAX])(
+    'brings no deleted user with a password of %i flags ago',
+    (n) => {
+      const table = newTable();
+      for (let i = 0; i <= n; i++) table.changeByFlag(shop(`on #${i}`), true);
+      table.change(shop(null), 1);
+      const seen = table.get('shop');
+      for (const flag of ['on #0', 'on']) {
+        const start = { kind: 'users', name: 'shop', flag, saved: [null], seen } as const;
+        expect(judgeUser(users, start, seen)).toEqual({ text: null, isOutdated: true });
+      }
+    },
+  );
 });

@@ -62,7 +62,7 @@ export const aclLoadCommand: CommandHandler = (context, _args, reply) => {
   const { file } = context.server.ports.auth;
   if (!file) context.error(NO_FILE);
   else if (change(context, () => file.load(), `. ${NOT_LOADED}`)) {
-    noteUsersInFile(context);
+    noteUsersInFile(context, true);
     reply.simple('OK');
   }
 };
@@ -70,7 +70,7 @@ export const aclLoadCommand: CommandHandler = (context, _args, reply) => {
 export const aclSaveCommand: CommandHandler = (context, _args, reply) => {
   const { file } = context.server.ports.auth;
   const failure = file?.save();
-  if (failure === null) noteUsersInFile(context);
+  if (failure === null) noteUsersInFile(context, false);
   // A cluster that stores its users has saved each change before its reply.
   if (failure === undefined && storedSettings(context) === null) context.error(NO_FILE);
   else if (typeof failure === 'string')

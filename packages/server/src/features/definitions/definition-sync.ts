@@ -259,8 +259,8 @@ export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsP
     this.#stores.settings.applied.clear();
   }
 
-  written(kinds: readonly ('users' | 'settings')[]): void {
-    this.#stored.written(kinds);
+  written(kinds: readonly ('users' | 'settings')[], isLoaded = false): void {
+    this.#stored.written(kinds, isLoaded);
   }
 
   // ---- files -------------------------------------------------------------------------------------------------------

@@ -301,8 +301,8 @@ export class Exchange {
     const bytesMax = Math.max(BATCH_BYTES, scaled);
     let count = 0;
     for (let bytes = 0; count < missing.length; count++) {
-      const { name, text } = missing[count];
-      bytes += ENTRY_BYTES + name.length + (text?.length ?? 0);
+      const { name, text, past } = missing[count];
+      bytes += ENTRY_BYTES + name.length + (text?.length ?? 0) + (past?.length ?? 0);
       if (count > 0 && bytes > bytesMax) break;
     }
     const next = missing.at(count)?.name ?? null;

@@ -4,14 +4,17 @@
 // No clock can say when such a file was edited. So the rule asks only what the node has started with before, and which values the
 // cluster has replaced since.
 
-/** Whether the cluster has held a value and replaced it, relative to the node's previous start. */
-export type Replaced = 'never' | 'beforeStart' | 'sinceStart';
+/**
+ * Whether the cluster has held a value and replaced it, relative to the node's previous start. `revoked`: it is a password or a user,
+ * and a command has removed it, at any time.
+ */
+export type Replaced = 'never' | 'beforeStart' | 'sinceStart' | 'revoked';
 
-/** The sources of one value: a directive, a class of a limit, or the existence, the rights or one password of a user. */
+/** The sources of one value: a directive, a class of a limit, or the existence, one part of the rights or one password of a user. */
 export interface Sources {
   /** Null: no flag gives the value. */
   readonly flag: string | null;
-  /** The flag of the previous start, and what the node itself has written to its files since. */
+  /** The values that are no edit of the operator: see saved-flags.ts. */
   readonly saved: readonly (string | null)[];
   /** Null: the cluster has chosen the default. Undefined: it has chosen nothing. */
   readonly stored: string | null | undefined;
@@ -40,6 +43,6 @@ export function decide({ flag, saved, stored, isApart, replaced }: Sources): Dec
   if (!isChanged) return keep(flag !== null && replaced !== 'never');
   // A removed flag takes only its own value away.
   if (flag === null && !saved.includes(stored)) return keep(false);
-  if (replaced === 'sinceStart') return keep(true);
+  if (replaced === 'sinceStart' || replaced === 'revoked') return keep(true);
   return { value: flag, isNew: true, isOutdated: false };
 }

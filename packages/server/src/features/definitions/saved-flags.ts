@@ -4,6 +4,9 @@
 // A name has up to two values: that of the last start, and that which CONFIG REWRITE or ACL SAVE has written since. The next start
 // brings one of them, because a flag overrides a file. Neither is a change.
 //
+// What the node writes is no edit of the operator, and configuration management may put the original file back at any time. So the
+// value that the node has overwritten stays known as well, until the operator edits that value or the original is back.
+//
 // The file also has the version that each entry with a past had at the last start: see replaced-values.ts.
 
 import { fileFailureText } from '../../runtime/error-text.ts';
@@ -11,6 +14,7 @@ import type { Host, Log } from '../../runtime/host.ts';
 import { StartError } from '../../runtime/start-error.ts';
 import type { Entry, Version } from './entries.ts';
 import { formatFile, parseFile } from './formats.ts';
+import { partsOf } from './setting-parts.ts';
 
 /** The kinds of definitions that flags and files declare. */
 export type FlagKind = 'users' | 'settings';
@@ -23,14 +27,23 @@ export type Declared = ReadonlyMap<string, string | null>;
 type Mark = 'stored' | 'history';
 const MARK = 'mark';
 const SEEN = 'seen ';
+const ORIGINAL = 'original ';
 
 /** What the flags and files of this start say of one name, and what the node remembers of its previous start. */
 export interface StartFlag {
   readonly kind: FlagKind;
   readonly name: string;
   readonly flag: string | null;
+  /** That of the previous start comes first. */
   readonly saved: readonly (string | null)[];
   readonly seen: Version | undefined;
+}
+
+/** CONFIG REWRITE writes only some classes of a limit, so each part may come from another saved value. */
+function isAmong(saved: StartFlag['saved'], name: string, value: string | null): boolean {
+  const [given, ...known] = [value, ...saved].map((one) => partsOf(name, one));
+  const parts = [given, ...known].flatMap((one) => [...one.keys()]);
+  return parts.every((part) => known.some((one) => one.get(part) === given.get(part)));
 }
 
 export class SavedFlags {
@@ -38,7 +51,7 @@ export class SavedFlags {
   readonly #host: Host;
   readonly #log: Log;
   readonly #path: string;
-  /** By `KIND NAME`. */
+  /** By `KIND NAME`, and by `original KIND NAME` the one value that the node has overwritten. */
   readonly #values = new Map<string, (string | null)[]>();
   /** By `seen KIND NAME`. */
   readonly #seen = new Map<string, Version>();
@@ -77,9 +90,13 @@ export class SavedFlags {
     return this.#names(kind, declared).map((name) => {
       const flag = declared.get(name) ?? null;
       // A setting without a line has become shared with this release.
-      const saved = this.#values.get(`${kind} ${name}`) ?? [kind === 'users' ? null : flag];
+      const saved = this.#savedOf(`${kind} ${name}`, kind === 'users' ? null : flag);
       return { kind, name, flag, saved, seen: this.#seen.get(`${SEEN}${kind} ${name}`) };
     });
+  }
+
+  #savedOf(key: string, atStart: string | null = null): (string | null)[] {
+    return [...(this.#values.get(key) ?? [atStart]), ...(this.#values.get(ORIGINAL + key) ?? [])];
   }
 
   noteSeen(kind: FlagKind, name: string, { bornMs, changedMs, id }: Version): void {
@@ -95,16 +112,34 @@ export class SavedFlags {
     for (const name of this.#names(kind, declared)) {
       if (keptNames.includes(name)) continue;
       const value = declared.get(name) ?? null;
-      if (value === null && kind === 'users') this.#values.delete(`${kind} ${name}`);
-      else this.#values.set(`${kind} ${name}`, [value]);
+      const key = `${kind} ${name}`;
+      this.#noteRead(kind, name, value);
+      if (value === null && kind === 'users' && !this.#values.has(ORIGINAL + key))
+        this.#values.delete(key);
+      else this.#values.set(key, [value]);
     }
   }
 
-  /** Takes the values that the node itself has written to a file of its configuration. */
-  written(kind: FlagKind, values: Declared): void {
+  /** Forgets the original if the node has read the original itself, or an edit of the operator. */
+  #noteRead(kind: FlagKind, name: string, value: string | null): void {
+    const key = `${kind} ${name}`;
+    const original = this.#values.get(ORIGINAL + key);
+    if (original === undefined) return;
+    const saved = this.#savedOf(key);
+    const isKnown = kind === 'users' ? saved.includes(value) : isAmong(saved, name, value);
+    if (original.includes(value) || !isKnown) this.#values.delete(ORIGINAL + key);
+  }
+
+  /** Takes the values that the node itself has written to a file of its configuration, or with `isLoaded` has read from there. */
+  written(kind: FlagKind, values: Declared, isLoaded: boolean): void {
     for (const name of this.#names(kind, values)) {
-      const [atStart] = this.#values.get(`${kind} ${name}`) ?? [null];
-      this.#values.set(`${kind} ${name}`, [atStart, values.get(name) ?? null]);
+      const key = `${kind} ${name}`;
+      const value = values.get(name) ?? null;
+      const [atStart, inFile = atStart] = this.#values.get(key) ?? [null];
+      if (isLoaded) this.#noteRead(kind, name, value);
+      else if (value !== inFile && !this.#values.has(ORIGINAL + key))
+        this.#values.set(ORIGINAL + key, [inFile]);
+      this.#values.set(key, [atStart, value]);
     }
   }
 

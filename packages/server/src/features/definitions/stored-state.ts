@@ -225,12 +225,16 @@ export class StoredState {
     this.#hasRestarted = false;
   }
 
-  /** The node has written its present users or settings to the files that its next start reads, or has read them from there. */
-  written(kinds: readonly FlagKind[]): void {
+  /** The node has written its present users or settings to the files that its next start reads, or with `isLoaded` has read them from there. */
+  written(kinds: readonly FlagKind[], isLoaded: boolean): void {
     const { config, users } = this.#parts;
     if (this.#hasOpenChanges) this.#closeChanges();
     for (const kind of kinds) {
-      this.#flags.written(kind, kind === 'users' ? users.list() : presentSettings(config));
+      this.#flags.written(
+        kind,
+        kind === 'users' ? users.list() : presentSettings(config),
+        isLoaded,
+      );
     }
     if (this.isOn) this.#flags.save();
   }
