@@ -54,6 +54,8 @@ export class ChangePlan {
   readonly skippedKeys: string[] = [];
   /** By slot: the memory of the keys that return or change. */
   readonly addedBytes: Float64Array = new Float64Array(SLOT_COUNT);
+  /** The part of it for the keys that return. */
+  readonly returningBytes: Float64Array = new Float64Array(SLOT_COUNT);
   /** By slot: the keys of the files whose names the cluster has. */
   readonly existingKeys: Uint32Array = new Uint32Array(SLOT_COUNT);
   readonly #missingOnly: boolean;
@@ -118,7 +120,10 @@ export class ChangePlan {
   /** Counts keys that are known to return. `slotBytes`: their memory by slot. */
   addReturning(keys: number, slotBytes: Float64Array): void {
     this.returning += keys;
-    for (let slot = 0; slot < SLOT_COUNT; slot++) this.addedBytes[slot] += slotBytes[slot];
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      this.addedBytes[slot] += slotBytes[slot];
+      this.returningBytes[slot] += slotBytes[slot];
+    }
   }
 
   *#lookUp(send: Writer, keys: readonly SourceKey[]): ClusterTask<State[]> {
@@ -160,9 +165,13 @@ export class ChangePlan {
       return 'skipped';
     }
     this.addedBytes[key.slot] += key.bytes;
-    if (state === 'missing') this.returning++;
-    else this.changing++;
-    return state === 'missing' ? 'returns' : 'changes';
+    if (state === 'other') {
+      this.changing++;
+      return 'changes';
+    }
+    this.returningBytes[key.slot] += key.bytes;
+    this.returning++;
+    return 'returns';
   }
 }
 

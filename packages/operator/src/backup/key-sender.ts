@@ -5,7 +5,12 @@ import type { ClusterTask } from '@slotmesh/slot-migration';
 import { type ClusterAccess, count, formatOf } from '@slotmesh/slot-migration/internal';
 import { kindOf } from '../admin/agreement.ts';
 import { type LiveNode, ownersOf } from '../admin/survey.ts';
-import { type CommandBatch, type KeyCommandOptions, KeyCommands } from './key-commands.ts';
+import {
+  type CommandBatch,
+  type KeyCommand,
+  type KeyCommandOptions,
+  KeyCommands,
+} from './key-commands.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { writerOf } from './slot-writer.ts';
 
@@ -72,6 +77,17 @@ export function* sendKeys(
   }
   yield* report();
   return true;
+}
+
+/** The commands of such a pass that add to an append-only file. Most of its UNLINKs find no key, so they are left out. */
+export function* loggedCommands(
+  chunks: Iterable<Uint8Array>,
+  options: Pick<KeyTransfer, 'slots' | 'online' | 'wants'>,
+): Generator<KeyCommand[]> {
+  if (options.slots.count === 0) return;
+  const source = new KeyCommands({ ...options, skip: 0, version: 11, joinsStrings: true });
+  for (const { commands } of batchesOf(source, chunks))
+    yield commands.filter(({ command }) => command[0] !== 'UNLINK');
 }
 
 function* batchesOf(source: KeyCommands, chunks: Iterable<Uint8Array>): Generator<CommandBatch> {

@@ -2,13 +2,17 @@
 
 import { type ClusterTask, keyCountOf, MigrationError } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
+import { refuse } from '../admin/errors.ts';
 import type { LiveNode } from '../admin/survey.ts';
 import { ChangePlan, keysAt, timeMsOf } from './change-plan.ts';
+import { checkDisks } from './disk-room.ts';
 import { expectedKeys } from './expected-keys.ts';
 import type { MemoryLimit } from './headroom.ts';
+import { loggedCommands } from './key-sender.ts';
 import type { BackupFolder, ShardBackup } from './manifest.ts';
 import type { RdbCensus } from './rdb-census.ts';
 import { memoryOf, noRoomText, sumOver } from './room.ts';
+import { isToolKey } from './staging.ts';
 
 export interface PlannedFiles {
   readonly folder: BackupFolder;
@@ -64,4 +68,36 @@ export function requireRoom(
     const message = `${noRoomText(name, neededBytes, roomBytes)}. Nothing was changed: raise its maxmemory, and run the same command again`;
     throw new MigrationError('TARGET_OUT_OF_MEMORY', message);
   }
+}
+
+/** Returns warnings. `isResumed`: the keys that exist may be done. @throws AdminError */
+export function* requireDisks(
+  cluster: ClusterAccess,
+  nodes: readonly LiveNode[],
+  { folder, shards, censuses }: PlannedFiles,
+  plan: ChangePlan,
+  { isResumed, missingOnly }: { isResumed: boolean; missingOnly: boolean },
+): ClusterTask<readonly string[]> {
+  const { refusal, warnings } = yield* checkDisks(cluster, nodes, (owned) => {
+    const parts = shards.map(({ file, slots }) => ({ file, slots: slots.intersection(owned) }));
+    const leastBytes = sumOver(owned, isResumed ? plan.returningBytes : plan.addedBytes);
+    let allBytes = 0;
+    for (const { slots } of parts)
+      for (const { slotBytes } of censuses) allBytes += sumOver(slots, slotBytes);
+    return {
+      ...{ memoryBytes: leastBytes, leastBytes, omittedBytes: allBytes - leastBytes },
+      *commands() {
+        for (const { file, slots } of parts) {
+          yield* loggedCommands(folder.read(file), {
+            slots,
+            online: missingOnly ? 'missing' : undefined,
+            wants: (_database, key) => !isToolKey(key),
+          });
+        }
+      },
+    };
+  });
+  if (refusal !== null)
+    refuse(`${refusal}. Nothing was changed: free space there, and run the same command again`);
+  return warnings;
 }

@@ -43,7 +43,7 @@ import {
 } from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
 import { ReadAhead } from './read-ahead.ts';
-import { planRestore, requireRoom } from './restore-plan.ts';
+import { planRestore, requireDisks, requireRoom } from './restore-plan.ts';
 import { RESTORE_SCOPE, RunMark, TAKEN_OVER } from './run-mark.ts';
 import type { Place } from './shared-staging.ts';
 import { ownerTable, writerOf } from './slot-writer.ts';
@@ -134,6 +134,10 @@ export function* restore(
     yield* retry(run, function* () {
       yield* requireRoomBeside(cluster, yield* primariesOf(cluster), store, changes, freed);
     });
+  const warnings = yield* requireDisks(cluster, nodes, backup, changes, {
+    isResumed,
+    missingOnly: !!backup.lost,
+  });
   const counts = isDone ? [] : [changes.summary, ...changes.omissions('of the backup')];
   const step: Step = {
     kind: 'work',
@@ -174,6 +178,7 @@ export function* restore(
     },
     remarks: [
       ...counts,
+      ...warnings,
       ...(isResumed ? ['This continues an interrupted restore.'] : []),
       ...definitionRemarks(whole.definitions, options),
     ],

@@ -1,4 +1,4 @@
-// Whether a node has the memory for what a restore or a rewind would write. The tools ask before they change anything.
+// Whether a node has the room for what a restore or a rewind would write. The tools ask before they change anything.
 
 import type { Info } from '@slotmesh/resp/internal';
 
@@ -29,8 +29,13 @@ export function sumOver(slots: Iterable<number>, bySlot: ArrayLike<number>): num
   return sum;
 }
 
+const megabytes = (bytes: number): string => `${(Math.max(0, bytes) / 1e6).toFixed(1)} MB`;
+
 /** The reason of a refusal. */
 export function noRoomText(node: string, neededBytes: number, roomBytes: number): string {
-  const megabytes = (bytes: number): string => `${(Math.max(0, bytes) / 1e6).toFixed(1)} MB`;
   return `${node} would get ${megabytes(neededBytes)}, and has memory for ${megabytes(roomBytes)}`;
+}
+
+export function noDiskText(node: string, neededBytes: number, roomBytes: number): string {
+  return `${node} needs ${megabytes(neededBytes)} on its disk, and has ${megabytes(roomBytes)}`;
 }

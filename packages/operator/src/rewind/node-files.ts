@@ -1,11 +1,12 @@
 // The append-only files of one node, as they were when they were listed. Each is downloaded when it is first needed.
 
-import type { AofFile, AofFiles, FileReport, Manifest } from '@slotmesh/aof';
+import type { AofFile, AofFiles, FileReport } from '@slotmesh/aof';
 import { type Generation, generationsOf, reportOn } from '@slotmesh/aof/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { CopyPosition } from '@slotmesh/replication/internal';
 import { ReplyError } from '@slotmesh/resp';
 import { textOf } from '@slotmesh/resp/internal';
+import { LIST_FILES, type Listing } from '../backup/disk-room.ts';
 import type { Server } from '../import/connection.ts';
 import { Disruption, errorOf } from '../import/errors.ts';
 import type { Job } from '../import/job.ts';
@@ -15,22 +16,9 @@ import type { Task } from '../import/tasks.ts';
 import { type BaseHead, HEAD_BYTES, readBaseHead } from './base-head.ts';
 import type { Scratch } from './ports.ts';
 
-/** The reply to CLUSTER HISTORY LIST. */
-export interface Listing {
-  readonly nowMs: number;
-  readonly isComplete: boolean;
-  readonly manifest: Manifest | null;
-  readonly files: readonly {
-    readonly name: string;
-    readonly sizeBytes: number;
-    readonly modifiedMs: number;
-  }[];
-  readonly freeBytes: number | null;
-}
-
 /** @throws Disruption, ImportError */
 export function* listFiles({ target }: Job, server: Server): Task<Listing> {
-  const [reply] = yield* target.channel.call(server, [['CLUSTER', 'HISTORY', 'LIST']]);
+  const [reply] = yield* target.channel.call(server, [LIST_FILES]);
   return JSON.parse(textOf(reply));
 }
 

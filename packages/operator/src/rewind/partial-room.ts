@@ -3,15 +3,18 @@
 // The keys that go are always deleted first. A key that changes keeps its present value until the new one is whole, so both need room
 // for a moment. If that is too much, the largest of those keys are deleted first too, as few as possible.
 
-import { keySlot } from '@slotmesh/crc16-slots';
+import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
 import type { ClusterTask } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
 import type { ChangePlan } from '../backup/change-plan.ts';
+import type { ShardWrites } from '../backup/disk-room.ts';
 import { commandOn, type KeyName } from '../backup/key-scan.ts';
+import { loggedCommands } from '../backup/key-sender.ts';
 import { memoryOf, noRoomText, sumOver } from '../backup/room.ts';
 import { writerOf } from '../backup/slot-writer.ts';
 import { type ChosenKeys, Mark } from './chosen-keys.ts';
+import type { PastPart } from './past.ts';
 
 /** The commands in flight count against `maxmemory` too. */
 const COMMAND_BYTES_MAX: number = 2 * 1024 * 1024;
@@ -19,6 +22,8 @@ const COMMAND_BYTES_MAX: number = 2 * 1024 * 1024;
 const GROWTH = 1.05;
 /** Present values are sorted into classes by the number of bits of their size. */
 const CLASS_COUNT = 48;
+/** A guess for the name of a key that goes. */
+const NAME_BYTES = 64;
 const MEMORY_USAGE = ['MEMORY', 'USAGE'];
 
 export interface RoomPlan {
@@ -133,4 +138,25 @@ export function* planRoom(
     makingRoom++;
   }
   return { refusal: null, makingRoom };
+}
+
+/** What the rewind sends to the owner of these slots. A deletion takes room on a disk too. */
+export function writesOf(
+  parts: readonly PastPart[],
+  plan: ChangePlan,
+  keys: ChosenKeys,
+  owned: SlotSet,
+): ShardWrites {
+  const online = keys.scope.missingOnly ? 'missing' : 'replace';
+  return {
+    memoryBytes: sumOver(owned, plan.addedBytes) + NAME_BYTES * plan.going,
+    *commands() {
+      for (const { commands } of keys.commands(['UNLINK'], [Mark.goes, Mark.makesRoom]))
+        yield commands.filter(({ slot }) => owned.has(slot));
+      for (const part of parts) {
+        const slots = part.slots.intersection(owned);
+        yield* loggedCommands(part.chunks(), { slots, online, wants: keys.isWritten });
+      }
+    },
+  };
 }

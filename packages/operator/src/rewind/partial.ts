@@ -6,6 +6,7 @@ import { type ClusterAccess, count } from '@slotmesh/slot-migration/internal';
 import { isDurable } from '../admin/durable-state.ts';
 import type { LiveNode } from '../admin/survey.ts';
 import type { ChangePlan } from '../backup/change-plan.ts';
+import { checkDisks } from '../backup/disk-room.ts';
 import { unlessForbidden } from '../backup/forbidden.ts';
 import { sendKeys } from '../backup/key-sender.ts';
 import { RunMark, TAKEN_OVER } from '../backup/run-mark.ts';
@@ -15,7 +16,7 @@ import type { Job } from '../import/job.ts';
 import { type StopSignal, sleep, type Task } from '../import/tasks.ts';
 import { type ChosenKeys, Mark, type Scope } from './chosen-keys.ts';
 import { MemoryFull, onCluster } from './cluster-work.ts';
-import { planRoom } from './partial-room.ts';
+import { planRoom, writesOf } from './partial-room.ts';
 import { compareChosen, type PastPart } from './past.ts';
 
 /** A node frees large values in the background, so it may be full for a moment after the deletions. */
@@ -24,6 +25,7 @@ const FULL_DELAY_MS = 1000;
 const TAKES_OVER =
   'This takes over from an unfinished run that may write the same keys, and removes its temporary keys.';
 const WAYS_TO_ROOM = 'Raise maxmemory, delete keys, or choose fewer keys with --match';
+const WAYS_TO_DISK = 'Free space there, or choose fewer keys with --match';
 
 /** What a rewind of some keys will do. */
 export interface PartialPlan {
@@ -43,6 +45,7 @@ export class PartialRewind {
   /** The entries of the mark before the comparison. Only a comparison under the present mark is safe from other runs. */
   #comparedAt = 0;
   #makingRoom = 0;
+  #diskWarnings: readonly string[] = [];
   /** How far it is: the next row to delete, and the written keys of each part. */
   #nextRow = 0;
   #written: number[] = [];
@@ -71,7 +74,7 @@ export class PartialRewind {
   *plan(): Task<PartialPlan> {
     const changes = yield* this.#compare();
     const hasFormer = yield* this.#findRoom(changes);
-    const remarks: string[] = [];
+    const remarks = [...this.#diskWarnings];
     if (hasFormer) remarks.push(TAKES_OVER);
     if (this.#makingRoom > 0) remarks.push(makingRoomText(this.#makingRoom));
     return { changes, remarks, hasWork: hasFormer || !changes.isEmpty };
@@ -109,15 +112,14 @@ export class PartialRewind {
 
   /** Returns whether there is another run for the same keys. @throws ImportError */
   #findRoom(changes: ChangePlan): Task<boolean> {
-    return onCluster(this.#job, (cluster, primaries) =>
-      this.#planRoom(cluster, primaries, changes),
-    );
+    return onCluster(this.#job, (...access) => this.#planRoom(changes, ...access));
   }
 
   *#planRoom(
+    changes: ChangePlan,
     cluster: ClusterAccess,
     primaries: readonly LiveNode[],
-    changes: ChangePlan,
+    nodes: readonly LiveNode[],
   ): ClusterTask<boolean> {
     const leftovers = yield* this.#mark.leftovers(cluster, primaries);
     // Without the sizes of the present values, nothing shows that the keys cannot fit.
@@ -125,8 +127,13 @@ export class PartialRewind {
       planRoom(cluster, primaries, changes, this.#keys, leftovers ?? []),
       { refusal: null, makingRoom: 0 },
     );
-    if (room.refusal !== null)
-      refuse(`${room.refusal}. ${this.#hasBegun ? '' : 'Nothing was changed. '}${WAYS_TO_ROOM}`);
+    const state = this.#hasBegun ? '' : 'Nothing was changed. ';
+    if (room.refusal !== null) refuse(`${room.refusal}. ${state}${WAYS_TO_ROOM}`);
+    const disks = yield* checkDisks(cluster, nodes, (slots) =>
+      writesOf(this.#parts, changes, this.#keys, slots),
+    );
+    if (disks.refusal !== null) refuse(`${disks.refusal}. ${state}${WAYS_TO_DISK}`);
+    this.#diskWarnings = disks.warnings;
     this.#changes = changes;
     this.#makingRoom = room.makingRoom;
     return leftovers !== null;

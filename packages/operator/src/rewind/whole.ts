@@ -15,7 +15,7 @@ import {
   type RewindSource,
   rewindOf,
 } from '@slotmesh/slot-migration/internal';
-import { memoryOf, noRoomText, sumOver } from '../backup/room.ts';
+import { memoryOf, noDiskText, noRoomText, sumOver } from '../backup/room.ts';
 import { all, Disruption, ImportError, refuse, retry } from '../import/errors.ts';
 import { EMPTY_RDB } from '../import/file/file-source.ts';
 import { finish, type Job, REPLICAS_MS_MAX } from '../import/job.ts';
@@ -94,11 +94,8 @@ export function* requireRoom(
       if (memoryBytes > MEMORY_SLACK * limitBytes + 1e6)
         refuse(`${noRoomText(nameOf(server), memoryBytes, limitBytes)}. Nothing was changed`);
       const { freeBytes } = yield* listFiles(job, server);
-      if (freeBytes !== null && freeBytes < diskBytes) {
-        refuse(
-          `${nameOf(server)} needs ${megabytes(diskBytes)} on its disk, and has ${megabytes(freeBytes)}. Nothing was changed`,
-        );
-      }
+      if (freeBytes !== null && freeBytes < diskBytes)
+        refuse(`${noDiskText(nameOf(server), diskBytes, freeBytes)}. Nothing was changed`);
     }
   }
 }

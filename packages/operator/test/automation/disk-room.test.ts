@@ -1,0 +1,129 @@
+// A restore and a rewind of some keys look at the disks before they write.
+
+import { createHash } from 'node:crypto';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { MemoryFiles } from '@slotmesh/memory-host';
+import { ReplyError } from '@slotmesh/resp';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Folder } from '../admin/folder.ts';
+import { Killed, Site } from '../admin/site.ts';
+import { primaries, range } from './joined.ts';
+import { protectedStore } from './protected.ts';
+import { rewind } from './rewind-tool.ts';
+
+const PLAIN = 'x'.repeat(10_000);
+const NO_ROOM = /needs 1\.0 MB on its disk, and has 0\.\d MB\. Nothing was changed/;
+
+const noise = (i: number) =>
+  createHash('shake256', { outputLength: 7500 }).update(`${i}`).digest('base64');
+
+/** A store that had 100 keys of 10 kB at `until`, with their backup. */
+function flushed(valueAt: (i: number) => string = () => PLAIN) {
+  const [site, source, folder] = [protectedStore(), Site.formed(1), new Folder()];
+  for (const one of [site, source]) for (const i of range(100)) one.ask('SET', `k${i}`, valueAt(i));
+  source.operate({ name: 'backup', folder });
+  const until = mark(site);
+  site.ask('FLUSHALL');
+  return { site, until, restore: { name: 'restore', folder } as const };
+}
+
+function mark(site: Site) {
+  site.servers.advance(20);
+  const atMs = Math.floor(site.servers.nodes[0].wallMs);
+  site.servers.advance(20);
+  return { atMs };
+}
+
+/** At all nodes. */
+function leaveDisk(site: Site, freeBytes: number) {
+  const { folders } = new MemoryFiles(site.servers.nodes[0].disk, site.servers.time as never);
+  Object.getPrototypeOf(folders).space = () => ({ totalBytes: 1e9, freeBytes });
+  onTestFinished(() => void delete Object.getPrototypeOf(folders).space);
+}
+
+describe('a rewind of some keys', () => {
+  it('is refused if the chosen keys do not fit, and fewer keys pass', () => {
+    const { site, until } = flushed();
+    leaveDisk(site, 400_000);
+    expect(() => rewind(site, { until, match: 'k*' })).toThrow(NO_ROOM);
+    expect(site.ask('DBSIZE')).toBe(0);
+    rewind(site, { until, match: 'k1*' });
+    expect(site.ask('DBSIZE')).toBe(11);
+  });
+
+  it('counts its deletions', () => {
+    const site = protectedStore();
+    site.ask('SET', 'first', '1');
+    const until = mark(site);
+    site.fill(200);
+    leaveDisk(site, 2000);
+    expect(() => rewind(site, { until, match: '*' })).toThrow('on its disk');
+    expect(site.ask('DBSIZE')).toBe(201);
+  });
+});
+
+describe('a restore', () => {
+  it('is refused if it does not fit, and passes with little more than it needs', () => {
+    const { site, restore } = flushed();
+    leaveDisk(site, 900_000);
+    expect(() => site.operate(restore)).toThrow(NO_ROOM);
+    expect(site.ask('DBSIZE')).toBe(0);
+    leaveDisk(site, 1_010_000);
+    expect(site.operate(restore)?.outcome).toBe('done');
+    expect(site.lines.join()).not.toContain('Warning');
+  });
+
+  it('needs no room for the keys that it skips, or has written before', () => {
+    const { site, restore } = flushed();
+    restore.folder.chunkBytes = 1000;
+    site.onChange = () => {
+      if (Number(site.ask('DBSIZE')) > 70) throw new Killed();
+    };
+    expect(() => site.operate(restore)).toThrow(Killed);
+    site.onChange = () => undefined;
+    leaveDisk(site, 400_000);
+    expect(site.operate(restore)?.outcome).toBe('done');
+    site.ask('DEL', 'k1');
+    site.operate({ ...restore, missingOnly: true, slots: SlotSet.ALL });
+    expect(site.ask('DBSIZE')).toBe(100);
+  });
+
+  it('counts the history as room', () => {
+    const { site, restore } = flushed();
+    site.call(primaries(site)[0], 'BGREWRITEAOF');
+    site.servers.advance(3000);
+    leaveDisk(site, 400_000);
+    expect(site.run(site.admin().plan(restore)).start).not.toBeNull();
+  });
+
+  it('only warns of a replica', () => {
+    const { site, restore } = flushed();
+    const replica = (primaries(site)[0] + 1) % 3;
+    const listing = JSON.parse(String(site.call(replica, 'CLUSTER', 'HISTORY', 'LIST')));
+    site.answer = ({ address, command }) =>
+      command[1] === 'HISTORY' && address.host === site.address(replica).host
+        ? new TextEncoder().encode(JSON.stringify({ ...listing, freeBytes: 400_000 }))
+        : undefined;
+    expect(site.operate(restore)?.outcome).toBe('done');
+    expect(site.lines.join()).toMatch(/Warning: the replica \S+ needs 1\.0 MB/);
+  });
+
+  it('only warns if a rewrite may compress the keys in time', () => {
+    const plan = (valueAt?: (i: number) => string) => {
+      const { restore } = flushed(valueAt);
+      const site = protectedStore(1, { 'auto-aof-rewrite-min-size': '100000' });
+      leaveDisk(site, 400_000);
+      return site.run(site.admin().plan(restore)).lines.join();
+    };
+    expect(plan()).toContain('unless a rewrite makes room');
+    expect(() => plan(noise)).toThrow(NO_ROOM);
+  });
+
+  it('starts for a user who may not ask for the disk', () => {
+    const { site, restore } = flushed();
+    leaveDisk(site, 400_000);
+    site.answer = ({ command }) =>
+      command[1] === 'HISTORY' ? new ReplyError('NOPERM no permissions') : undefined;
+    expect(site.operate(restore)?.outcome).toBe('done');
+  });
+});
