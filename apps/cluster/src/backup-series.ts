@@ -65,6 +65,13 @@ export class BackupSeries {
     return newest.folder;
   }
 
+  /** The backups before this one, newest first. None unless it is one of the series. */
+  olderThan({ path }: BackupDirectory): BackupDirectory[] {
+    const folders = this.list().map(({ folder }) => folder);
+    const index = folders.findIndex((folder) => folder.path === path);
+    return index < 0 ? [] : folders.slice(index + 1);
+  }
+
   /** The directory as the place of one backup, which would hide a series. @throws UsageError */
   asSingle(): BackupDirectory {
     if (this.list().every(({ keys }) => keys === null)) return this.#root;

@@ -526,9 +526,12 @@ function readRestore({ operands, values }: CommandLine): ToolCommand {
   if (missingOnly && values['replace-keys'])
     throw new UsageError('give either --missing-only or --replace-keys');
   if (slots !== undefined) required(missingOnly, '--slots needs --missing-only');
+  const series = new BackupSeries(path);
+  const folder = series.toRestore();
   return {
     name: 'restore',
-    folder: new BackupSeries(path).toRestore(),
+    folder,
+    ...given('olderFolders', missingOnly ? series.olderThan(folder) : undefined),
     ...given('missingOnly', missingOnly),
     ...given('slots', slots === undefined ? undefined : slotsOf(slots)),
     ...given('withUsers', values['with-users']),

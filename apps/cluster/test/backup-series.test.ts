@@ -69,6 +69,19 @@ it('refuses a single backup among a series, and does not guess beside one from t
   expect(await run('backup', `${at(0)},${at(0)}`, `${folder}/monday`)).toMatch(/^0: /);
 });
 
+it('names the older backup that alone has the keys of a lost shard', async () => {
+  await backUp();
+  await servers[1].call('SET', 'b', 'other');
+  expect(await run('backup', at(1), folder, '--keep=2')).toMatch(/^0: /);
+  const older = new BackupSeries(folder).list()[1].folder.path;
+  const restore = (path: string) => run('restore', at(1), path, '--missing-only', '--yes');
+  const refusal = await restore(folder);
+  expect([refusal.slice(0, 2), refusal]).toEqual(['1:', expect.stringContaining(`with ${older} `)]);
+  expect(await restore(older)).toMatch(/^0: .*1 key would return/s);
+  expect(await restore(folder)).toMatch(/^0: Nothing to do/);
+  for (const server of servers.slice(1)) await server.call('FLUSHALL');
+});
+
 it('removes nothing if the new backup cannot be read back', async () => {
   await backUp();
   const series = new BackupSeries(folder);

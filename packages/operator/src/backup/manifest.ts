@@ -62,6 +62,11 @@ export interface Manifest extends Definitions {
 export const MANIFEST_FILE = 'backup.json';
 const FORMAT = 1;
 
+/** Tells a backup from all others, wherever its folder is. */
+export function backupIdOf(shards: readonly ShardBackup[]): string {
+  return shards.map(({ node, takenAtMs }) => `${node}@${takenAtMs}`).join();
+}
+
 export function writeManifest(folder: BackupFolder, manifest: Manifest): void {
   const file = folder.create(MANIFEST_FILE);
   const text = JSON.stringify({ format: FORMAT, ...manifest }, null, 2);

@@ -36,11 +36,13 @@ import { NOTE_EVERY_MS, sendKeys } from './key-sender.ts';
 import { lostShards } from './lost-shards.ts';
 import {
   type BackupFolder,
+  backupIdOf,
   type Definitions,
   MANIFEST_FILE,
   readManifest,
   type ShardBackup,
 } from './manifest.ts';
+import { olderLoss } from './older-losses.ts';
 import { RdbCensus } from './rdb-census.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { planRestore, requireDisks, requireRoom } from './restore-plan.ts';
@@ -71,6 +73,8 @@ export interface RestoreOptions extends WantedDefinitions {
   readonly missingOnly?: boolean;
   /** With `missingOnly`: the lost slots, in place of the search for them. */
   readonly slots?: SlotSet;
+  /** With `missingOnly`: earlier backups, newest first. The restore fails with the name of one that alone has a lost shard. */
+  readonly olderFolders?: readonly BackupFolder[];
 }
 
 interface Backup {
@@ -98,6 +102,13 @@ export function* restore(
   const backup = options.missingOnly
     ? yield* lostPartOf(cluster, nodes, whole, options.slots, position)
     : whole;
+  const older = (options.missingOnly && options.olderFolders) || [];
+  const remainingLoss = yield* olderLoss({
+    ...{ cluster, nodes, folder, older, send: writerOf(cluster, primaries) },
+    slots: options.slots ?? SlotSet.ALL,
+    begun: position?.backup,
+  });
+  if (remainingLoss !== null && backup.lost?.count === 0) refuse(remainingLoss);
   const isResumed = position?.backup === backup.id;
   const mark = new RunMark(
     { scope: RESTORE_SCOPE, command: `restore ADDRESS ${folder.path}` },
@@ -174,11 +185,13 @@ export function* restore(
     stages: stages(),
     // biome-ignore lint/correctness/useYield: the step itself reads the cluster
     *replan() {
+      if (remainingLoss !== null && isDone && later.length === 0) refuse(remainingLoss);
       return stages();
     },
     remarks: [
       ...counts,
       ...warnings,
+      ...(remainingLoss === null ? [] : [`It will fail at its end, because ${remainingLoss}.`]),
       ...(isResumed ? ['This continues an interrupted restore.'] : []),
       ...definitionRemarks(whole.definitions, options),
     ],
@@ -267,8 +280,7 @@ export function verifyBackup(folder: BackupFolder): Backup {
     if (census.keys !== keys) throw bad(`has ${census.keys} keys in ${file}, and not ${keys}`);
     return census;
   });
-  const id = shards.map(({ node, takenAtMs }) => `${node}@${takenAtMs}`).join();
-  return { folder, id, shards, censuses, definitions: manifest };
+  return { folder, id: backupIdOf(shards), shards, censuses, definitions: manifest };
 }
 
 /** Each library once, in the version of the last shard that has it. */
