@@ -11,6 +11,7 @@ export {
   Source,
   SourceError,
 } from '../aof-source.ts';
+export { BackupDirectory } from '../backup-directory.ts';
 export { accessTo, TIME } from '../import/wires.ts';
 export { answeringAddress, confirm, report } from '../main.ts';
 export { credentialsOf } from '../options.ts';

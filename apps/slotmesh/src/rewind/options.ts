@@ -28,7 +28,7 @@ Example:
 
 Options:
   --until TIME           2027-03-01T12:00:05Z, Unix seconds or milliseconds, or how long ago: 90s, 10m, 1h30m, 1d.
-                         Also 12:00, a time of a node's log, or the name of a backup. Without a zone it is local.
+                         Also 12:00, a time of a node's log, or the folder of a backup. Without a zone it is local.
                          After a jump of a clock, rewind lists positions: give one as TIME@POSITION
   --match PATTERN        only these keys, while clients work
   --missing-only         only keys that do not exist now, while clients work

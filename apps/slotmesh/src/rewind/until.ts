@@ -1,6 +1,14 @@
-// The value of `--until`: how long ago, a time as people and our own programs write it, or a time with positions.
+// The value of `--until`: how long ago, a time as people and our own programs write it, a time with positions, or a backup.
 
-import { isPosition, type RewindCommand } from '@slotmesh/operator/internal';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { BackupDirectory } from '@slotmesh/cluster/internal';
+import {
+  isPosition,
+  MANIFEST_FILE,
+  type RewindCommand,
+  readManifest,
+} from '@slotmesh/operator/internal';
 import { hasZone, parseTime, timeText } from '../aof/time.ts';
 import { UsageError } from '../errors.ts';
 
@@ -36,8 +44,36 @@ export interface Until {
   readonly assumption: string | null;
 }
 
-/** `nowMs` gives the day of a time such as `12:00`. @throws UsageError */
+/** `nowMs` gives the day of a time such as `12:00`. A time wins over a folder of the same name. @throws UsageError */
 export function parseUntil(given: string, nowMs: number): Until {
+  const isBackup = given !== '' && existsSync(join(given, MANIFEST_FILE));
+  let time: Until;
+  try {
+    time = writtenTime(given, nowMs);
+  } catch (error) {
+    if (isBackup && error instanceof UsageError) return backupTime(given);
+    throw error;
+  }
+  if (!isBackup || BACKUP_NAME.test(given)) return time;
+  const hint = `For the backup named ${given}, write ./${given}`;
+  return { ...time, assumption: `${time.assumption ?? `${given} is taken as a time.`} ${hint}` };
+}
+
+/** The time of its first snapshot, so that no shard gets later data than the backup has. */
+function backupTime(path: string): Until {
+  let manifest: ReturnType<typeof readManifest>;
+  try {
+    manifest = readManifest(new BackupDirectory(path));
+  } catch (error) {
+    throw new UsageError(`--until: ${(error as Error).message}`);
+  }
+  const atMs = Math.min(...(manifest?.shards ?? []).map(({ takenAtMs }) => takenAtMs));
+  if (!Number.isSafeInteger(atMs))
+    throw new UsageError(`--until ${path} is a backup without a snapshot, so it has no time`);
+  return { until: { atMs }, assumption: `The backup ${path} was taken at ${timeText(atMs)}.` };
+}
+
+function writtenTime(given: string, nowMs: number): Until {
   const whole = given.trim();
   const isOneTime = LOG_TIME.test(whole) || BACKUP_NAME.test(whole);
   const [text, ...positions] = isOneTime ? [whole] : whole.split('@');
@@ -115,7 +151,7 @@ function latest(clock: string, nowMs: number): string {
 function timeOf(iso: string, given: string): number {
   return parseTime(
     iso,
-    `--until ${given} is no time. Write it as 2027-03-01T12:00:05Z, 12:00 or 1h30m, as in a node's log, or in Unix seconds or milliseconds`,
+    `--until ${given} is no time. Write it as 2027-03-01T12:00:05Z, 12:00 or 1h30m, as in a node's log, or in Unix seconds or milliseconds, or give the folder of one backup`,
   );
 }
 

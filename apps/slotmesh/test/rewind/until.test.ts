@@ -1,5 +1,8 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { timestamp } from '@slotmesh/io';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { testFolder } from '../../../../scripts/testing/lifetimes.ts';
 import { parseUntil } from '../../src/rewind/until.ts';
 
 /** 00:30 in Berlin. */
@@ -75,4 +78,27 @@ test.each([
   [`${'1a'.repeat(5000)}!`, 'is no time'],
 ])('refuses %#', (text, words) => {
   expect(() => parse(text)).toThrow(words);
+});
+
+function backupNamed(name: string, manifest: string): string {
+  const path = join(testFolder(), name);
+  mkdirSync(path);
+  writeFileSync(join(path, 'backup.json'), manifest);
+  return path;
+}
+
+test.each(['monday', 'before@launch', '2027-03-01'])('takes the time of the backup %s', (name) => {
+  const shards = [5, 9].map((ms) => ({ file: 'a', slots: '0', keys: 1, takenAtMs: NOW_MS - ms }));
+  const path = backupNamed(name, JSON.stringify({ format: 1, isComplete: true, shards }));
+  expect(parse(path)).toEqual({
+    until: { atMs: NOW_MS - 9 },
+    assumption: `The backup ${path} was taken at 2027-03-01T23:29:59.991Z.`,
+  });
+});
+
+test.each([
+  ['cut off', 'cannot be read'],
+  ['{"format":1,"shards":[]}', 'without a snapshot'],
+])('refuses a backup with the manifest %s', (manifest, words) => {
+  expect(() => parse(backupNamed('monday', manifest))).toThrow(words);
 });
