@@ -12,20 +12,14 @@ const PLACES: readonly RegExp[] = [
   /(?<=^[^:[]+)(:\d+[:;\s])([^:]+)()$/s,
 ];
 
-/** A time, with the positions of a rewind. Its colons and its @ would pass for those of a login. */
-const TIME = /^(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)?(@\d+-\d+)*$/;
-
 /** A word of the command line as an error may quote it. */
 export function withoutPassword(text: string): string {
-  if (TIME.test(text)) return text;
   return PLACES.reduce((shown, place) => shown.replace(place, '$1***$3'), text);
 }
 
 /** Hides the passwords in the words of a command line, wherever a message quotes such a word, also as part of a path. */
 export function withoutPasswordsOf(words: readonly string[], message: string): string {
-  const values = words
-    .map((word) => word.replace(/^--[\w-]+=/, ''))
-    .filter((one) => !TIME.test(one));
+  const values = words.map((word) => word.replace(/^--[\w-]+=/, ''));
   let shown = message;
   for (let value of values.filter((one) => !/^(\.{0,2}\/|\w:\\)[^:]*$/.test(one))) {
     for (const place of PLACES) {

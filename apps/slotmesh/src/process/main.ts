@@ -64,10 +64,17 @@ export async function main(args: readonly string[]): Promise<string | null> {
     else return await (COMMANDS.get(first)?.(rest) ?? startServer(args));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    process.stderr.write(`slotmesh: ${withoutPasswordsOf(args, error.message)}\n`);
+    process.stderr.write(`slotmesh: ${withoutPasswordsOf(withoutTimes(args), error.message)}\n`);
     process.exitCode = WRONG_USAGE;
   }
   return null;
+}
+
+/** The value of `--until` is a time, whose colons and @ would pass for those of a login. Only a misplaced URL is not. */
+function withoutTimes(args: readonly string[]): string[] {
+  const isTime = (word: string, i: number): boolean =>
+    (word.startsWith('--until=') || args[i - 1] === '--until') && !word.includes('://');
+  return args.filter((word, i) => !isTime(word, i));
 }
 
 async function help([name = 'help']: readonly string[]): Promise<string | null> {
