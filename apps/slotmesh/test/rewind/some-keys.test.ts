@@ -48,3 +48,10 @@ it('takes one database, and removes what check has named', async () => {
   expect((await run(...rewind, '--database', '0', '--yes')).code).toBe(0);
   expect([await node.text('KEYS', '*'), await node.text('GET', 'first')]).toEqual(['first', 'old']);
 });
+
+it('gives programs the very names of the keys that it skips', async () => {
+  const { node, rewind } = await nodeWithPast();
+  await node.call('SET', 'first', 'new');
+  const { stdout } = await new Program(folder, ...rewind, '--missing-only', '--json').ended;
+  expect(stdout).toContain('"skippedKeys":[{"database":0,"key":"first"}]');
+});

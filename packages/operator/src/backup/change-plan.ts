@@ -2,6 +2,7 @@
 // It keeps counts and no names, except for a few to show. Clients may work meanwhile, so the numbers are those of about now.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { losslessTextOf } from '@slotmesh/resp/internal';
 import {
   type ClusterReply,
   type ClusterTask,
@@ -32,6 +33,7 @@ type Writer = ReturnType<typeof writerOf>;
 const NAMES_SHOWN = 10;
 const NAMES_KEPT = 1000;
 const NAME_BYTES_SHOWN = 200;
+const NAME_BYTES_KEPT = 4096;
 
 export function timeMsOf({ report }: LiveNode): number {
   return Number(report.info.get('server_time_usec') ?? 0) / 1000;
@@ -50,8 +52,10 @@ export class ChangePlan {
   /** With `missingOnly`: keys that exist with another value. */
   skipped = 0;
   expired = 0;
-  /** The first of the skipped keys, as text. */
-  readonly skippedKeys: string[] = [];
+  /** The first of the skipped keys, for people. */
+  readonly #skippedTexts: string[] = [];
+  /** More of them, for programs. Each name is whole, as `losslessTextOf` gives it. */
+  readonly #skippedKeys: { readonly database: number; readonly key: string }[] = [];
   /** By slot: the memory of the keys that return or change. */
   readonly addedBytes: Float64Array = new Float64Array(SLOT_COUNT);
   /** The part of it for the keys that return. */
@@ -80,7 +84,8 @@ export class ChangePlan {
 
   /** For programs. */
   get facts(): object {
-    const { returning, changing, going, expired, skipped, skippedKeys } = this;
+    const { returning, changing, going, expired, skipped } = this;
+    const skippedKeys = this.#skippedKeys;
     return { returning, changing, going, expired, ...(skipped > 0 && { skipped, skippedKeys }) };
   }
 
@@ -88,15 +93,19 @@ export class ChangePlan {
     return `${count(this.returning, 'key')} would return, ${this.changing} change and ${this.going} go.`;
   }
 
-  /** Sentences about the keys that are left out. `origin` says where they are from, such as `of the backup`. */
-  omissions(origin: string): string[] {
-    const { expired, skipped, skippedKeys } = this;
+  /** Sentences about the keys that are left out. `origin` says where they are from, such as `of the backup`. `isResumed`: an earlier run has written some. */
+  omissions(origin: string, isResumed = false): string[] {
+    const { expired, skipped } = this;
     const lines: string[] = [];
     if (expired > 0)
       lines.push(`${count(expired, 'key')} ${origin} expired since, and will not return.`);
-    if (skipped > 0) {
+    if (skipped > 0 && isResumed)
+      lines.push(
+        `--missing-only skips ${count(skipped, 'key')} ${origin} that the interrupted run or a client has written.`,
+      );
+    else if (skipped > 0) {
       const more = skipped > NAMES_SHOWN ? `, and ${skipped - NAMES_SHOWN} more` : '';
-      const names = skippedKeys.slice(0, NAMES_SHOWN).join(', ') + more;
+      const names = this.#skippedTexts.join(', ') + more;
       const reason = skipped === 1 ? 'it exists' : 'they exist';
       lines.push(
         `--missing-only skips ${count(skipped, 'key')} ${origin}, because ${reason} again with newer writes: ${names}.`,
@@ -161,7 +170,9 @@ export class ChangePlan {
       return 'stays';
     }
     if (state === 'other' && this.#missingOnly) {
-      if (++this.skipped <= NAMES_KEPT) this.skippedKeys.push(nameText(key));
+      if (++this.skipped <= NAMES_SHOWN) this.#skippedTexts.push(nameText(key));
+      if (this.#skippedKeys.length < NAMES_KEPT && key.key.length <= NAME_BYTES_KEPT)
+        this.#skippedKeys.push({ database: key.database, key: losslessTextOf(key.key) });
       return 'skipped';
     }
     this.addedBytes[key.slot] += key.bytes;
@@ -179,11 +190,15 @@ export class ChangePlan {
 type State = 'missing' | 'same' | 'other';
 
 /** As redis-cli shows and reads it, so that two names never look alike. */
-function nameText({ database, key }: KeyName): string {
-  const characters = [...key.subarray(0, NAME_BYTES_SHOWN)].map((byte) => {
+export function quotedBytes(bytes: Uint8Array): string {
+  const characters = [...bytes].map((byte) => {
     if (byte < 0x20 || byte > 0x7e) return `\\x${byte.toString(16).padStart(2, '0')}`;
     return (byte === 0x22 || byte === 0x5c ? '\\' : '') + String.fromCharCode(byte);
   });
+  return `"${characters.join('')}"`;
+}
+
+function nameText({ database, key }: KeyName): string {
   const rest = key.length > NAME_BYTES_SHOWN ? '...' : '';
-  return `"${characters.join('')}"${rest}${database === 0 ? '' : ` in database ${database}`}`;
+  return `${quotedBytes(key.subarray(0, NAME_BYTES_SHOWN))}${rest}${database === 0 ? '' : ` in database ${database}`}`;
 }

@@ -149,7 +149,7 @@ export function* restore(
     isResumed,
     missingOnly: !!backup.lost,
   });
-  const counts = isDone ? [] : [changes.summary, ...changes.omissions('of the backup')];
+  const counts = isDone ? [] : [changes.summary, ...changes.omissions('of the backup', isResumed)];
   const step: Step = {
     kind: 'work',
     text: backup.lost

@@ -223,7 +223,10 @@ function whole(rewind: WholeRewind, point: Point): Pick<RewindPlan, 'start' | 'a
 }
 
 function resultOf(point: Point, undoMs: number): RewindResult {
-  const text = `The cluster serves the data of ${pointText(point)}. To undo that, rewind with --until ${timeText(undoMs)}`;
+  const text =
+    point.atMs === undoMs
+      ? `The cluster serves its former data, those of ${pointText(point)}`
+      : `The cluster serves the data of ${pointText(point)}. To undo that, rewind with --until ${timeText(undoMs)}`;
   return { text, untilMs: point.atMs, undoMs };
 }
 

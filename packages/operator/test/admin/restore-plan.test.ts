@@ -52,6 +52,16 @@ it('counts the keys that return, change, go and are skipped', () => {
   ]);
 });
 
+it('does not take the keys of its interrupted run for newer writes', () => {
+  const backup = backupOf((site) => void site.fill(5));
+  const command = { ...backup, missingOnly: true, slots: SlotSet.ALL };
+  const target = Site.formed(1);
+  after(target, 'SET key', kill);
+  expect(() => target.operate(command)).toThrow(Killed);
+  target.operate(command);
+  expect(target.lines.join()).toMatch(/skips \d keys? of the backup that the interrupted run/);
+});
+
 it('reads a file once to plan for an empty cluster, and again if one of its keys has expired', () => {
   const command = backupOf((site) => {
     site.fill(3);

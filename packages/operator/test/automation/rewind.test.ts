@@ -330,7 +330,7 @@ describe.each([1, 2])('a rewind of %i shards whose tool is killed', (shards) => 
 
   it.each([1, shards + 1, 2 * shards + 2])('is undone by abort after step %i', (count) => {
     const { site, wrong } = killed(count);
-    rewind(site, { until: 'abort' });
+    expect(rewind(site, { until: 'abort' })?.text).toMatch(/^The cluster serves its former data/);
     expect(digests(site)).toEqual(wrong);
     expect(site.ask('GET', 'later')).toBe('1');
   });
