@@ -13,6 +13,8 @@ import {
 import type { Extension } from '@slotmesh/extension';
 import { Config } from '@slotmesh/node';
 import type { RewindCommand } from '@slotmesh/operator/internal';
+import { wordsOf } from '@slotmesh/prompt';
+import { losslessTextOf } from '@slotmesh/resp/internal';
 import { DirectiveError } from '@slotmesh/server';
 import { UsageError } from '../errors.ts';
 import { parseUntil } from './until.ts';
@@ -31,6 +33,7 @@ Options:
                          Also 12:00, a time of a node's log, or the folder of a backup. Without a zone it is local.
                          After a jump of a clock, rewind lists positions: give one as TIME@POSITION
   --match PATTERN        only these keys, while clients work
+  --quoted-input         PATTERN is quoted as in redis-cli, for bytes that are not UTF-8: '"b\\xff*"'
   --missing-only         only keys that do not exist now, while clients work
   --database N           only the keys of this database, while clients work
   --continue             finishes a whole rewind that was interrupted
@@ -50,6 +53,7 @@ const FLAGS = {
   ...{ until: TEXTS, match: TEXTS, 'missing-only': SWITCH, continue: SWITCH, abort: SWITCH },
   ...{ 'dry-run': SWITCH, yes: SWITCH, json: SWITCH, help: SWITCH },
   database: TEXTS,
+  'quoted-input': SWITCH,
   loadmodule: TEXTS,
 } as const;
 const PATTERN_LENGTH_MAX = 4096;
@@ -83,10 +87,13 @@ export function parseOptions(
   );
   if (addresses.length === 0) throw new UsageError('rewind needs the address of a node: host:port');
   if (login.database) throw new UsageError('to rewind one database, give it with --database');
-  const [until, match, number] = (['until', 'match', 'database'] as const).map((flag) => {
+  const [until, pattern, number] = (['until', 'match', 'database'] as const).map((flag) => {
     if ((values[flag]?.length ?? 0) > 1) throw new UsageError(`give --${flag} only once`);
     return values[flag]?.at(0);
   });
+  if (values['quoted-input'] && pattern === undefined)
+    throw new UsageError('--quoted-input needs --match');
+  const match = values['quoted-input'] && pattern !== undefined ? unquoted(pattern) : pattern;
   const missingOnly = values['missing-only'];
   if ([until !== undefined, values.continue, values.abort].filter(Boolean).length > 1) {
     throw new UsageError('give only one of --until, --continue and --abort');
@@ -113,6 +120,13 @@ export function parseOptions(
     isConfirmed: values.yes ?? false,
     isJson: values.json ?? false,
   };
+}
+
+function unquoted(pattern: string): string {
+  const words = wordsOf(pattern);
+  if (words?.length !== 1)
+    throw new UsageError('with --quoted-input, --match must be one word with closed quotes');
+  return losslessTextOf(words[0]);
 }
 
 /** Each is what follows `loadmodule` in a node's configuration. */

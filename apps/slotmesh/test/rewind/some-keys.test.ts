@@ -55,3 +55,16 @@ it('gives programs the very names of the keys that it skips', async () => {
   const { stdout } = await new Program(folder, ...rewind, '--missing-only', '--json').ended;
   expect(stdout).toContain('"skippedKeys":[{"database":0,"key":"first"}]');
 });
+
+it('takes a pattern that is not UTF-8 in quotes, and fails on one that has lost its bytes', async () => {
+  const { node, rewind } = await nodeWithPast();
+  const run = (...words: string[]) => new Program(folder, ...rewind, '--yes', ...words).ended;
+  const script = (body: string) => node.call('EVAL', body, '1', '{a}');
+  await script(String.raw`redis.call('MSET', '{a}\254', 1, '{a}\255', 2)`);
+  const lost = await run('--match', '{a}\ufffd');
+  expect([lost.code, lost.stderr]).toEqual([1, expect.stringContaining('--quoted-input')]);
+  expect((await run('--match', '"open', '--quoted-input')).code).toBe(2);
+  const { stdout } = await run('--match', String.raw`"{a}\xff"`, '--quoted-input');
+  expect(stdout).toContain(String.raw`match "{a}\xff": 0 keys would return, 0 change and 1 go`);
+  expect(await script(String.raw`return redis.call('EXISTS', '{a}\254', '{a}\255')`)).toBe(1);
+});

@@ -1,7 +1,7 @@
 // Finds the keys of a running cluster that match a pattern.
 
 import { keySlot } from '@slotmesh/crc16-slots';
-import { listOf, textOf } from '@slotmesh/resp/internal';
+import { listOf, losslessArgumentOf, textOf } from '@slotmesh/resp/internal';
 import { type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
@@ -26,6 +26,7 @@ export function* scanKeys(
   { pattern, database: only }: { readonly pattern: string; readonly database?: number | undefined },
   found: (name: KeyName) => void,
 ): ClusterTask<void> {
+  const match = losslessArgumentOf(pattern);
   const send = writerOf(cluster, primaries);
   for (const { id, slots } of primaries) {
     const [slot] = slots;
@@ -33,7 +34,7 @@ export function* scanKeys(
       if (only !== undefined && database !== only) continue;
       let cursor = '0';
       do {
-        const command = ['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_PER_CALL)];
+        const command = ['SCAN', cursor, 'MATCH', match, 'COUNT', String(KEYS_PER_CALL)];
         const [next, keys] = listOf((yield* send([{ slot, database, command }]))[0]);
         cursor = textOf(next);
         for (const key of listOf(keys) as Uint8Array[]) found({ database, key });

@@ -2,6 +2,7 @@
 
 import { GlobPattern } from '@slotmesh/glob';
 import { latin1 } from '@slotmesh/resp';
+import { losslessBytesOf } from '@slotmesh/resp/internal';
 
 /** A class, an escaped byte, or any other byte. */
 const PART = /\[\^?(?:\\.|[^\]]-.|[^\]])*\]?|\\.|./gs;
@@ -48,7 +49,7 @@ export function covers(later: KeyChoice, earlier: KeyChoice): boolean {
 
 /** For each part of a pattern, the bytes that it matches as a set of bits, or {@link STAR}. */
 function partsOf(pattern: string): bigint[] {
-  return (latin1(new TextEncoder().encode(pattern)).match(PART) ?? []).map((part) => {
+  return (latin1(losslessBytesOf(pattern)).match(PART) ?? []).map((part) => {
     if (part === '*') return STAR;
     const glob = new GlobPattern(Uint8Array.from(part, (letter) => letter.charCodeAt(0)));
     let bytes = 0n;
@@ -64,6 +65,5 @@ function prefixOf(pattern: string): string {
 }
 
 function matches(pattern: string, key: string): boolean {
-  const encoder = new TextEncoder();
-  return new GlobPattern(encoder.encode(pattern)).matches(encoder.encode(key));
+  return new GlobPattern(losslessBytesOf(pattern)).matches(losslessBytesOf(key));
 }

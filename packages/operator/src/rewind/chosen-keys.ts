@@ -2,6 +2,7 @@
 
 import { keySlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { GlobPattern } from '@slotmesh/glob';
+import { losslessBytesOf } from '@slotmesh/resp/internal';
 import type { Fate } from '../backup/change-plan.ts';
 import type { KeyCommand } from '../backup/key-commands.ts';
 import { commandOn, type KeyName } from '../backup/key-scan.ts';
@@ -41,7 +42,7 @@ export class ChosenKeys {
   constructor(scope: Scope) {
     const { match } = scope;
     this.scope = scope;
-    this.#pattern = match === undefined ? null : new GlobPattern(new TextEncoder().encode(match));
+    this.#pattern = match === undefined ? null : new GlobPattern(losslessBytesOf(match));
   }
 
   /** Gets each key of the past. */

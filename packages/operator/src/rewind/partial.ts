@@ -1,11 +1,12 @@
 // Rewinds some keys while clients work, with the plan and the writer of `restore`. It deletes first, and then writes each key at one
 // moment. It keeps no position: the next run compares again, and finds less to do.
 
+import { losslessArgumentOf } from '@slotmesh/resp/internal';
 import type { ClusterTask } from '@slotmesh/slot-migration';
 import { type ClusterAccess, count } from '@slotmesh/slot-migration/internal';
 import { isDurable } from '../admin/durable-state.ts';
 import type { LiveNode } from '../admin/survey.ts';
-import type { ChangePlan } from '../backup/change-plan.ts';
+import { type ChangePlan, quotedBytes } from '../backup/change-plan.ts';
 import { checkDisks } from '../backup/disk-room.ts';
 import { unlessForbidden } from '../backup/forbidden.ts';
 import { sendKeys } from '../backup/key-sender.ts';
@@ -239,8 +240,16 @@ function makingRoomText(keys: number): string {
 /** As a shell takes them. */
 function flagsOf({ match, missingOnly, database }: Scope): string {
   return [
-    ...(match === undefined ? [] : [`--match '${match.replaceAll("'", "'\\''")}'`]),
+    ...(match === undefined ? [] : [matchFlags(match)]),
     ...(missingOnly ? ['--missing-only'] : []),
     ...(database === undefined ? [] : [`--database ${database}`]),
   ].join(' ');
+}
+
+function matchFlags(match: string): string {
+  const pattern = losslessArgumentOf(match);
+  const flag = (text: string): string => `--match '${text.replaceAll("'", "'\\''")}'`;
+  return typeof pattern === 'string'
+    ? flag(pattern)
+    : `${flag(quotedBytes(pattern))} --quoted-input`;
 }

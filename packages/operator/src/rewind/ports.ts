@@ -33,7 +33,7 @@ export interface RewindHost extends ImportHost {
 export interface RewindCommand {
   /** A point, or a time before the present by the cluster's clocks. `continue` and `abort` concern an unfinished rewind. */
   readonly until: Point | { readonly agoMs: number } | 'list' | 'continue' | 'abort';
-  /** A glob pattern. With it, `missingOnly` or `database`, clients keep working. */
+  /** A glob pattern, as `losslessTextOf` gives its bytes. With it, `missingOnly` or `database`, clients keep working. */
   readonly match?: string | undefined;
   readonly missingOnly?: boolean | undefined;
   /** Only the keys of this database. */

@@ -2,6 +2,7 @@
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { briefly, count } from '@slotmesh/slot-migration/internal';
+import { quotedName } from '../admin/users.ts';
 import type { ChangePlan } from '../backup/change-plan.ts';
 import { refuse, retry } from '../import/errors.ts';
 import { type Job, newJob } from '../import/job.ts';
@@ -51,6 +52,7 @@ const WAYS_ON = "'rewind ADDRESS --continue' finishes it, and 'rewind ADDRESS --
 const AFTER_WHOLE = `If clients are still kept out, ${WAYS_ON}.`;
 const DURING_WHOLE =
   'Clients get LOADING until it has finished. All writes since that time are undone, also those that come before you confirm.';
+const NOT_UTF8 = String.raw`no key matches, because the bytes of --match that are not UTF-8 have not reached the tool. Write them as in --match '"b\xff"' --quoted-input`;
 const NOTHING = 'Nothing to do.';
 
 /** One run of the tool. */
@@ -123,6 +125,8 @@ export class Rewind {
     }
     const rewind = new PartialRewind(job, parts, chosen, time);
     const { changes, remarks, hasWork } = yield* rewind.plan();
+    // Node.js gives a program this character for each byte of its arguments that is not UTF-8.
+    if (chosen.table.size === 0 && chosen.scope.match?.includes('\ufffd')) refuse(NOT_UTF8);
     if (!hasWork) return { ...describe(changes, [NOTHING]), start: null };
     const subject = `The ${chosen.scope.missingOnly ? 'missing' : 'matching'} keys`;
     return {
@@ -250,7 +254,7 @@ function summaryOf(
   changes: ChangePlan,
   parts: readonly PastPart[],
 ): string[] {
-  const keys = match === undefined ? '' : ` for the keys that match ${JSON.stringify(match)}`;
+  const keys = match === undefined ? '' : ` for the keys that match ${quotedName(match)}`;
   const place = database === undefined ? '' : ` in database ${database}`;
   return [
     `Going back to ${time}${keys}${place}: ${changes.summary}`,

@@ -145,6 +145,9 @@ describe('the comparison', () => {
     expect(site.lines[0]).toContain('1 key would return');
     expect(site.lines[1]).toMatch(/^--missing-only skips 1 key .* exists again .*: "k\\xff"\.$/);
     expect((site.ask('KEYS', 'k*') as string[]).sort()).toEqual(names.map((key) => latin1(key)));
+    run(site, 'FLUSHALL');
+    rewind(site, { until: time, match: 'k\udcff' });
+    expect(site.ask('KEYS', '*')).toEqual([latin1(names[1])]);
   });
 
   it('can be limited to one database', () => {
