@@ -83,7 +83,7 @@ const ROWS: readonly (Omit<SearchedMutant, 'source' | 'seedsMax'> & { source?: s
     edits: [
       {
         file: 'operator/src/backup/run-mark.ts',
-        find: 'return stagingKeyOf(slot, stagingPrefixOf(this.#id));',
+        find: 'return stagingKeyOf(slot, stagingPrefixOf(this.#id as string));',
         replace: 'return stagingKeyOf(slot);',
       },
     ],

@@ -14,6 +14,12 @@ import { bytesOfText } from './declared-users.ts';
 
 const OVERRIDES = 'slotmesh-requirepass-overrides-aclfile';
 
+/** The directive or flag that gives `default` its password. Null if there is none, or if the ACL file overrules it. */
+export function passwordSourceOf(config: Config): string | null {
+  if (config.text('aclfile') !== '' && !config.isOn(OVERRIDES)) return null;
+  return config.passwordSource ?? (config.isGiven('requirepass') ? 'requirepass' : null);
+}
+
 interface AclFileParts {
   readonly host: Host;
   readonly config: Config;
@@ -42,6 +48,16 @@ export class AclFile implements AclFilePort {
       if (!(error instanceof AclError)) throw error;
       throw new StartError(`Aborting startup because of ACL errors: ${error.message}`);
     }
+    this.#warnOfUnusedPassword();
+  }
+
+  #warnOfUnusedPassword(): void {
+    const { config, log } = this.#options;
+    const password = config.text('requirepass');
+    if (password === '' || config.users.authenticate(DEFAULT_USER, bytesOfText(password))) return;
+    log.warning(
+      `The password of ${config.passwordSource ?? 'requirepass'} has no effect, because the ACL file ${this.#path} defines the user default. Change that file, or set ${OVERRIDES} yes.`,
+    );
   }
 
   load(): void {

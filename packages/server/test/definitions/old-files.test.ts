@@ -1,6 +1,7 @@
 // Configuration management puts an old file back, in a cluster that stores its users and settings.
 
 import { describe, expect, it } from 'vitest';
+import { passwordSourceOf } from '../../src/config/acl-file.ts';
 import { SETTLE_MS, Site } from './site.ts';
 
 const SHOP = 'user shop on >first ~a &a +get';
@@ -149,5 +150,33 @@ describe("an edit of one part of a user's line", () => {
     order(site, `ACL SETUSER shop ${command}`);
     restart(site, `${SHOP} ${edit}`);
     expectRights(site, rights);
+  });
+});
+
+describe('an ACL file beside requirepass', () => {
+  const fileWith = (password: string) => `user default on >${password} ~* &* +@all\n`;
+  const warnings = (site: Site) => site.lines.filter((line) => line.includes('has no effect'));
+
+  function start(requirepass: string, more = {}): Site {
+    return new Site({
+      primaries: 1,
+      aclFiles: [fileWith('first')],
+      directives: { requirepass, ...more },
+    });
+  }
+
+  it('is named in the log if it overrules that password', () => {
+    expect(warnings(start('first'))).toEqual([]);
+    expect(warnings(start('second'))).toEqual([
+      expect.stringMatching(/password of requirepass has no effect.*users\.acl defines the user/),
+    ]);
+  });
+
+  it('is the source of the password for a note of an outdated flag, unless requirepass overrides it', () => {
+    const sourceAt = (site: Site) => passwordSourceOf(site.nodes[0].server.config);
+    expect(sourceAt(start('second'))).toBeNull();
+    const overridden = start('second', { 'slotmesh-requirepass-overrides-aclfile': 'yes' });
+    expect(sourceAt(overridden)).toBe('requirepass');
+    expect(warnings(overridden)).toEqual([]);
   });
 });

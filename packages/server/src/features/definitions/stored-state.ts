@@ -4,6 +4,7 @@
 // member sends it. A node that is reset forgets it.
 
 import { DEFAULT_USER } from '@slotmesh/acl';
+import { passwordSourceOf } from '../../config/acl-file.ts';
 import type { Config } from '../../config/config.ts';
 import { bytesOfText } from '../../config/declared-users.ts';
 import { findDirective } from '../../config/table/index.ts';
@@ -187,7 +188,7 @@ export class StoredState {
     const entry = synced(kind)?.table.get(name);
     const { text, isOutdated, isPasswordOutdated } = this.#judge(start, entry);
     if (!isOutdated && text === entry?.text) return null;
-    const source = config.passwordSource ?? (config.isGiven('requirepass') ? 'requirepass' : null);
+    const source = passwordSourceOf(config);
     if (isPasswordOutdated && name === DEFAULT_USER && source !== null) {
       const inFile = config.passwordInFile();
       const isMended = inFile !== null && config.users.authenticate(name, bytesOfText(inFile));
