@@ -39,6 +39,10 @@ const DIRECTIVES = {
 const READS =
   /^(INFO|GET|EXISTS|DBSIZE|MULTI|EXEC|SELECT|ASKING|MEMORY|COMMAND|CLIENT|CONFIG GET|FUNCTION LIST|ACL LIST|CLUSTER (NODES|INFO|MYID|DURABLE STATUS|HISTORY LIST|COUNTKEYSINSLOT|GETKEYSINSLOT|SLOT-STATS|GETSLOTMIGRATIONS))\b/;
 
+/** Each run of a restore has a new id, which is in its mark and in its staging keys. */
+const RUN_ID = /\b[0-9a-f]{8}-\d+(-\d*)?/g;
+const KILLS_MAX = 1000;
+
 export const QUICK = { 'cluster-node-timeout': '500' };
 export const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
 
@@ -215,9 +219,11 @@ export class Site {
    */
   operateWithKills(command: AdminCommand, options: Partial<AdminOptions> = {}): string[] {
     const seen = new Set<string>();
-    this.onChange = (change) => {
+    this.onChange = (line) => {
+      const change = line.replace(RUN_ID, 'RUN');
       if (seen.has(change)) return;
       seen.add(change);
+      if (seen.size > KILLS_MAX) throw new Error(`each run makes a new change, such as ${change}`);
       throw new Killed();
     };
     for (;;) {
