@@ -3,3 +3,4 @@
 export { isOverBudget } from '../memory-budget.ts';
 export { type OptionRules, option, readOptions } from '../options.ts';
 export { runTask } from '../run-task.ts';
+export { TextMap, TextSet } from '../text-map.ts';

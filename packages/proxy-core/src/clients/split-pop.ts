@@ -4,6 +4,7 @@
 // has an element. While all are empty it waits for a signal (`list-signals.ts`).
 
 import { keySlot } from '@slotmesh/crc16-slots';
+import { TextMap } from '@slotmesh/machine/internal';
 import { type Arguments, type CommandArgument, encodeCommand, latin1 } from '@slotmesh/resp';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
@@ -45,7 +46,9 @@ export class SplitPop {
     const keys = listArguments(args).slice(1, -1);
     this.#client = client;
     // Sidekiq repeats a queue to give it a weight.
-    this.#keys = [...new Map(keys.map((key) => [latin1(key), key])).values()];
+    const byName = new TextMap<Uint8Array>();
+    for (const key of keys) byName.set(latin1(key), key);
+    this.#keys = [...byName.values()];
     this.#timeout = textAt(args, args.count - 1);
     this.#side = wordAt(args, 0) === 'blpop' ? 'L' : 'R';
   }

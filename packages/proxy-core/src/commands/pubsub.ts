@@ -1,6 +1,7 @@
 // Pub/sub. For PUBSUB all nodes are asked, because each knows only its own subscribers.
 
 import type { MemoryBudget } from '@slotmesh/machine';
+import { TextSet } from '@slotmesh/machine/internal';
 import {
   arrayOf,
   eachElement,
@@ -34,7 +35,7 @@ function* distinctNames(replies: Replies, budget: MemoryBudget): Generator<Uint8
   const [longest, ...others] = [...replies].sort((a, b) => b.length - a.length);
   const bytes = others.reduce((sum, one) => sum + one.length + lengthOf(one) * NAME_BYTES, 0);
   if (bytes > FEW_NAMES_BYTES) budget.require(bytes, 'this reply');
-  const seen = new Set<string>();
+  const seen = new TextSet();
   let lengthMax = 0;
   for (const reply of others) {
     for (const name of eachElement(reply)) {

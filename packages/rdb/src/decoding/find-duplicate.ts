@@ -1,5 +1,6 @@
 // Finds duplicates. A server that loaded a set with a duplicate member would have wrong counts from then on.
 
+import { TextSet } from '@slotmesh/machine/internal';
 import { asciiText } from '../number-text.ts';
 
 /** Up to this many bytes a loop is faster than TextDecoder. */
@@ -19,7 +20,7 @@ export function textKey(item: Uint8Array): string {
 /** Index of the first item that is equal to an earlier one. -1 if all are different. */
 export function findDuplicate(items: readonly Uint8Array[]): number {
   if (items.length < 2) return -1;
-  const seen = new Set<string>();
+  const seen = new TextSet();
   for (let i = 0; i < items.length; i++) if (seen.add(textKey(items[i])).size === i) return i;
   return -1;
 }

@@ -1,5 +1,6 @@
 // Collects the consumer groups of a stream in arrays, for callers that want them as a whole.
 
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
 import type {
   RdbPendingEntry,
   RdbStreamConsumer,
@@ -12,11 +13,11 @@ import { textKey } from './find-duplicate.ts';
 
 export class GroupCollector implements RdbGroupVisitor {
   readonly groups: RdbStreamGroup[] = [];
-  readonly #names = new Set<string>();
+  readonly #names = new TextSet();
   /** Of the current group: its entries, its consumers, their indexes by name, and the index of the current one. */
   #pending: RdbPendingEntry[] = [];
   #consumers: RdbStreamConsumer[] = [];
-  readonly #indexes = new Map<string, number>();
+  readonly #indexes = new TextMap<number>();
   #consumer = 0;
 
   group(name: Uint8Array, lastId: RdbStreamId, entriesRead: bigint | null): boolean {

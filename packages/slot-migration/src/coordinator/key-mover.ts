@@ -12,6 +12,7 @@
 // checked connection just before each MIGRATE. A command for it goes along with each request to the source, which saves a round trip.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { TextSet } from '@slotmesh/machine/internal';
 import { latin1 } from '@slotmesh/resp';
 import { type ClusterAccess, type Command, select } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
@@ -97,7 +98,7 @@ export class KeyMover {
       if (!atSource.has(database)) continue;
       const [hidden] = (yield* cluster.commandIn(to, database, listing)) as Uint8Array[][];
       const [shown] = (yield* cluster.commandIn(from, database, listing)) as Uint8Array[][];
-      const names = new Set(shown.map(nameOf));
+      const names = new TextSet(shown.map(nameOf));
       for (const key of hidden.filter((one) => names.has(nameOf(one)))) {
         if (!this.#limits.replaceKeys)
           yield* this.#requireSameValue({ slot, from, to, database }, key);
