@@ -10,9 +10,10 @@ import type { Client, CommandRules } from './rule.ts';
 const SYNTAX_ERROR = 'ERR syntax error';
 const OTHER_MODE =
   'before disabling tracking for this client, and then re-enabling it with a different mode.';
-/** Each changed key is compared with each prefix. */
+/** A new prefix is compared with all others of its client. */
 const PREFIXES_MAX = 1024;
-const PREFIX_BYTES = 64;
+/** The heap for a prefix that no other client has, without its characters. */
+const PREFIX_BYTES = 256;
 
 export const TRACKING_RULES: CommandRules = {
   'client|tracking': { kind: 'local', waits: true, prepare, run: track },

@@ -63,7 +63,7 @@ export class Tracker implements CacheHolder {
 
   /** Takes over `heldBytes` of the client's memory. */
   addPrefixes(prefixes: readonly string[], heldBytes: number): void {
-    this.prefixes.push(...prefixes);
+    for (const prefix of prefixes) this.#table.addPrefix(this, prefix);
     this.#prefixBytes += heldBytes;
   }
 

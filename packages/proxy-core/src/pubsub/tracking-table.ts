@@ -3,8 +3,10 @@
 // The nodes cannot know that, because clients share connections. Names of keys have one character per byte.
 
 import type { MemoryBudget } from '@slotmesh/machine';
+import { TextMap } from '@slotmesh/machine/internal';
 import type { Cluster } from '../nodes/cluster.ts';
 import { ChangeFeed, type ChangeListener } from './change-feed.ts';
+import { PrefixIndex } from './prefix-index.ts';
 
 /** The heap for one use of a key, without its name. */
 const USE_BYTES = 400;
@@ -18,9 +20,10 @@ const NAMED_KEYS_MAX = 64 * 1024;
 export interface CacheHolder {
   /** Only the table changes it. */
   readonly cached: Set<TrackedKey>;
+  /** With BCAST. Only the table changes them. */
+  readonly prefixes: string[];
   /** Null stands for all keys. */
   invalidate(names: readonly string[] | null): void;
-  hasPrefixOf(name: string): boolean;
 }
 
 export interface TrackedKey {
@@ -40,7 +43,8 @@ export class TrackingTable implements ChangeListener {
   readonly #budget: MemoryBudget;
   readonly #holders: Set<CacheHolder> = new Set();
   readonly #broadcasting: Set<CacheHolder> = new Set();
-  readonly #byName: Map<string, TrackedKey> = new Map();
+  readonly #byPrefix: PrefixIndex<CacheHolder> = new PrefixIndex();
+  readonly #byName: TextMap<TrackedKey> = new TextMap();
   #heldBytes = 0;
 
   constructor(cluster: Cluster, budget: MemoryBudget, nameOf: NameOfKey) {
@@ -59,9 +63,15 @@ export class TrackingTable implements ChangeListener {
     this.feed.start();
   }
 
+  addPrefix(holder: CacheHolder, prefix: string): void {
+    holder.prefixes.push(prefix);
+    this.#byPrefix.add(prefix, holder);
+  }
+
   leave(holder: CacheHolder): void {
     this.#holders.delete(holder);
     this.#broadcasting.delete(holder);
+    for (const prefix of holder.prefixes) this.#byPrefix.delete(prefix, holder);
     for (const key of holder.cached) this.forget(holder, key);
   }
 
@@ -78,7 +88,7 @@ export class TrackingTable implements ChangeListener {
       useCount: 0,
       changeCount: 0,
     };
-    this.#byName.set(name, key);
+    if (key.useCount === 0) this.#byName.set(name, key);
     this.#retain(key);
     return key;
   }
@@ -142,9 +152,10 @@ export class TrackingTable implements ChangeListener {
   }
 
   #broadcast(names: readonly string[]): void {
-    for (const holder of this.#broadcasting) {
-      const wanted = names.filter((name) => holder.hasPrefixOf(name));
-      if (wanted.length > 0) holder.invalidate(wanted);
+    if (this.#broadcasting.size === 0) return;
+    for (const [holder, wanted] of this.#byPrefix.match(names)) {
+      // An earlier message may have disconnected the holder.
+      if (this.#broadcasting.has(holder)) holder.invalidate(wanted);
     }
   }
 

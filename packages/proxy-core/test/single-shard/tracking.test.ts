@@ -3,6 +3,7 @@
 import { MemoryBudget, seededRandom } from '@slotmesh/machine';
 import type { Reply } from '@slotmesh/resp';
 import { expect, it } from 'vitest';
+import { mapWorkOf } from '../../../../scripts/testing/map-work.ts';
 import type { Cluster } from '../../src/nodes/cluster.ts';
 import { type CacheHolder, TrackingTable } from '../../src/pubsub/tracking-table.ts';
 import { utf8Bytes, utf8Text } from '../../src/runtime/bytes.ts';
@@ -153,7 +154,7 @@ it('invalidates the oldest keys when its table is full, and returns all memory',
   const holder: CacheHolder = {
     cached: new Set(),
     invalidate: (names) => void invalidated.push(...(names ?? [])),
-    hasPrefixOf: () => false,
+    prefixes: [],
   };
   const names = Array.from({ length: 1000 }, (_, i) => `${i}`);
   for (const name of names) {
@@ -166,4 +167,32 @@ it('invalidates the oldest keys when its table is full, and returns all memory',
   expect([...invalidated, ...Array.from(holder.cached, ({ name }) => name)]).toEqual(names);
   table.leave(holder);
   expect(budget.leftBytes).toBe(800_000);
+});
+
+it('does the same work for a write, however many clients have prefixes of other keys', () => {
+  const options = Array.from({ length: 40 }, (_, i) => `PREFIX table${i}:`).join(' ');
+  const [few, many] = [2, 40].map((count) => {
+    const scene = oneShard('ON');
+    const clients = Array.from({ length: count }, () => tracking(scene, `BCAST ${options}`));
+    const { searches } = mapWorkOf(() => {
+      for (let i = 0; i < 100; i++) scene.cluster.call(0, 'SET', `other:key:${i}`, '1');
+      scene.cluster.advance(20);
+    });
+    scene.cluster.call(0, 'SET', 'table7:a', '1');
+    for (const client of clients) expect(heard(scene, client).map(keysOf)).toEqual([['table7:a']]);
+    return searches;
+  });
+  expect(many).toBeLessThan(1.5 * few);
+});
+
+it('names a key once to each client with a prefix of it, until that client stops', () => {
+  const scene = oneShard('ON');
+  const clients = ['a', 'a', 'ab', 'abcd', 'b'].map((one) =>
+    tracking(scene, `BCAST PREFIX ${one}`),
+  );
+  expect(last(clients[0], 'CLIENT TRACKING OFF', 'CLIENT TRACKING ON BCAST PREFIX c')).toBe('OK');
+  expect(last(clients[4], 'CLIENT TRACKING ON BCAST')).toBe('OK');
+  scene.cluster.call(0, 'MSET', 'a', '1', 'abc', '1', 'b', '1');
+  const names = clients.map((client) => heard(scene, client).flatMap(keysOf).sort());
+  expect(names).toEqual([[], ['a', 'abc'], ['abc'], [], ['a', 'abc', 'b']]);
 });
