@@ -31,7 +31,7 @@ import { absentKeys, expectedKeys } from './expected-keys.ts';
 import { unlessForbidden } from './forbidden.ts';
 import { Headroom, type MemoryLimit } from './headroom.ts';
 import type { KeyCommand } from './key-commands.ts';
-import type { KeyName } from './key-scan.ts';
+import { commandOn, type KeyName } from './key-scan.ts';
 import { NOTE_EVERY_MS, sendKeys } from './key-sender.ts';
 import { lostShards } from './lost-shards.ts';
 import {
@@ -49,7 +49,7 @@ import { planRestore, requireDisks, requireRoom } from './restore-plan.ts';
 import { RESTORE_SCOPE, RunMark, TAKEN_OVER } from './run-mark.ts';
 import type { Place } from './shared-staging.ts';
 import { ownerTable, writerOf } from './slot-writer.ts';
-import { isToolKey, POSITION_KEY, POSITION_SLOT, RUNS_KEY } from './staging.ts';
+import { isToolKey, keepKeysOf, POSITION_KEY, POSITION_SLOT, RUNS_KEY } from './staging.ts';
 
 /** What is stored in {@link POSITION_KEY}. */
 interface Position {
@@ -223,7 +223,11 @@ function* toolKeysAt(
   const lookup = writerOf(cluster, primaries)([onPositionKey('EXISTS', RUNS_KEY)]);
   // The command counts the position too. Both keys are small and have one slot, so either name may stand for the other.
   const [found] = yield* unlessForbidden(lookup, [0]);
+  const keepKeys = keepKeysOf(primaries);
+  const lookups = keepKeys.map((name) => commandOn(['EXISTS'], name));
+  const exists = yield* unlessForbidden(writerOf(cluster, primaries)(lookups), []);
   return [
+    ...keepKeys.filter((_name, i) => exists[i] === 1),
     ...[POSITION_KEY, RUNS_KEY]
       .slice(0, Number(found))
       .map((name) => ({ database: 0, key: new TextEncoder().encode(name) })),

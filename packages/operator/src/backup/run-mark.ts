@@ -73,6 +73,15 @@ export function runsOf(reply: ClusterReply): Map<string, RunDescription> {
   return runs;
 }
 
+/** Whether a rewind of some keys is running or unfinished. */
+export function* hasRewindMark(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+): ClusterTask<boolean> {
+  const reply = yield* unlessForbidden(onRuns(cluster, primaries, LIST_RUNS), []);
+  return [...runsOf(reply).values()].some(({ scope }) => scope !== RESTORE_SCOPE);
+}
+
 export class RunMark {
   /** How often the mark was written. Before each time, another run may have changed keys unnoticed. */
   entries = 0;
@@ -193,15 +202,18 @@ export class RunMark {
     this.#hasStaged = false;
   }
 
-  /** The run ends early. The mark stays for the next run if another run has stopped this one, or if the cluster does not let it clean up. */
-  *abandon(cluster: ClusterAccess): ClusterTask<void> {
+  /**
+   * The run ends early. The mark stays for the next run if another run has stopped this one, or if the cluster does not let it clean up.
+   * It also stays if `isOnlyTrace`: the run has changed keys, and has no position that `check` could name.
+   */
+  *abandon(cluster: ClusterAccess, isOnlyTrace = false): ClusterTask<void> {
     if (this.#id === null) return;
     this.#keeper = null;
     try {
       const primaries = ownersOf((yield* survey(cluster)).filter(isLive));
       const isActive = yield* this.#isActive(cluster, primaries);
-      if (this.#hasStaged) yield* stop(cluster, primaries, [this.#id]);
-      if (isActive) yield* forget(cluster, primaries, [this.#id]);
+      if (this.#hasStaged || isOnlyTrace) yield* stop(cluster, primaries, [this.#id]);
+      if (isActive && !isOnlyTrace) yield* forget(cluster, primaries, [this.#id]);
     } catch (error) {
       if (!(error instanceof MigrationError)) throw error;
     }

@@ -34,7 +34,7 @@ export { MANIFEST_FILE, readManifest } from '../backup/manifest.ts';
 export { RdbCensus } from '../backup/rdb-census.ts';
 export { verifyBackup } from '../backup/restore.ts';
 export { LIST_RUNS, RESTORE_SCOPE, runsOf } from '../backup/run-mark.ts';
-export { isToolKey, POSITION_KEY } from '../backup/staging.ts';
+export { isToolKey, KEEP_PREFIX, POSITION_KEY } from '../backup/staging.ts';
 export { SyncAnswer } from '../backup/sync-answer.ts';
 export type { Access } from '../connections/link.ts';
 export { TaskRunner } from '../connections/task-runner.ts';

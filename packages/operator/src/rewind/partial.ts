@@ -2,7 +2,7 @@
 // moment. It keeps no position: the next run compares again, and finds less to do.
 
 import { losslessArgumentOf } from '@slotmesh/resp/internal';
-import type { ClusterTask } from '@slotmesh/slot-migration';
+import { type ClusterTask, MigrationError } from '@slotmesh/slot-migration';
 import { type ClusterAccess, count } from '@slotmesh/slot-migration/internal';
 import { isDurable } from '../admin/durable-state.ts';
 import type { LiveNode } from '../admin/survey.ts';
@@ -17,6 +17,7 @@ import type { Job } from '../import/job.ts';
 import { type StopSignal, sleep, type Task } from '../import/tasks.ts';
 import { type ChosenKeys, Mark, type Scope } from './chosen-keys.ts';
 import { MemoryFull, onCluster } from './cluster-work.ts';
+import { KeepKeys } from './keep-keys.ts';
 import { planRoom, writesOf } from './partial-room.ts';
 import { compareChosen, type PastPart } from './past.ts';
 
@@ -26,7 +27,8 @@ const FULL_DELAY_MS = 1000;
 const TAKES_OVER =
   'This takes over from an unfinished run that may write the same keys, and removes its temporary keys.';
 const WAYS_TO_ROOM = 'Raise maxmemory, delete keys, or choose fewer keys with --match';
-const WAYS_TO_DISK = 'Free space there, or choose fewer keys with --match';
+const WAYS_TO_DISK =
+  'Free space there. Fewer keys with --match need less, but their writes may push out the history of the other keys';
 
 /** What a rewind of some keys will do. */
 export interface PartialPlan {
@@ -41,6 +43,7 @@ export class PartialRewind {
   readonly #parts: readonly PastPart[];
   readonly #keys: ChosenKeys;
   readonly #mark: RunMark;
+  readonly #keepKeys = new KeepKeys();
   /** Null while the cluster has to be compared. */
   #changes: ChangePlan | null = null;
   /** The entries of the mark before the comparison. Only a comparison under the present mark is safe from other runs. */
@@ -53,6 +56,8 @@ export class PartialRewind {
   /** The processes without durable writes that have got changes. A successor may lack some. */
   #receivers = new Set<string>();
   #hasBegun = false;
+  /** It has found an unfinished run. */
+  #hasFormer = false;
 
   /** `until` is the time as the command line takes it. */
   constructor(job: Job, parts: readonly PastPart[], keys: ChosenKeys, until: string) {
@@ -97,7 +102,9 @@ export class PartialRewind {
     try {
       yield* retry(signal, job.disrupted, (progressed) => attempt(this, progressed));
     } catch (error) {
-      yield* failureOf(job.target.perform((cluster) => mark.abandon(cluster)));
+      // The mark of the run that this one has replaced is gone, so this mark stands for both.
+      const isUnfinished = this.#hasBegun || this.#hasFormer;
+      yield* failureOf(job.target.perform((cluster) => mark.abandon(cluster, isUnfinished)));
       throw error;
     }
   }
@@ -130,13 +137,17 @@ export class PartialRewind {
     );
     const state = this.#hasBegun ? '' : 'Nothing was changed. ';
     if (room.refusal !== null) refuse(`${room.refusal}. ${state}${WAYS_TO_ROOM}`);
-    const disks = yield* checkDisks(cluster, nodes, (slots) =>
-      writesOf(this.#parts, changes, this.#keys, slots),
+    const disks = yield* checkDisks(
+      cluster,
+      nodes,
+      (slots) => writesOf(this.#parts, changes, this.#keys, slots),
+      this.#parts.map(({ source }) => ({ node: source.files.server.node, names: source.names })),
     );
     if (disks.refusal !== null) refuse(`${disks.refusal}. ${state}${WAYS_TO_DISK}`);
     this.#diskWarnings = disks.warnings;
     this.#changes = changes;
     this.#makingRoom = room.makingRoom;
+    this.#hasFormer ||= leftovers !== null;
     return leftovers !== null;
   }
 
@@ -178,8 +189,10 @@ export class PartialRewind {
     }
     const send = writerOf(cluster, primaries);
     const doomed = [Mark.goes, Mark.makesRoom];
+    let isKept = false;
     for (const { commands, end } of keys.commands(['UNLINK'], doomed, this.#nextRow)) {
       signal.check();
+      if (!isKept) isKept = yield* this.#keepUnlessFull(cluster, primaries);
       yield* mark.requireActive(cluster, primaries);
       yield* send(commands);
       this.#nextRow = end;
@@ -187,6 +200,7 @@ export class PartialRewind {
     }
     if (returning + changing === 0) return true;
     if (!(yield* this.#enter(cluster, primaries))) return false;
+    yield* this.#keepKeys.write(cluster, primaries);
     for (const [i, { slots, chunks }] of this.#parts.entries()) {
       yield* sendKeys(cluster, nodes, {
         ...{ chunks: chunks(), slots, skip: written[i], wants: keys.isWritten },
@@ -208,6 +222,17 @@ export class PartialRewind {
     return true;
   }
 
+  /** A full node refuses the key until the deletions have made room. */
+  *#keepUnlessFull(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
+    try {
+      yield* this.#keepKeys.write(cluster, primaries);
+      return true;
+    } catch (error) {
+      if (error instanceof MigrationError && error.code === 'TARGET_OUT_OF_MEMORY') return false;
+      throw error;
+    }
+  }
+
   /** Returns whether the comparison still holds. */
   *#enter(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
     if (!(yield* this.#mark.enter(cluster, primaries)))
@@ -219,6 +244,7 @@ export class PartialRewind {
     this.#followReceivers(primaries);
     yield* this.#mark.requireActive(cluster, primaries);
     yield* this.#mark.leave(cluster, primaries);
+    yield* this.#keepKeys.remove(cluster, primaries, this.#hasFormer);
   }
 
   /** @throws Disruption if acknowledged changes may be lost. The next attempt compares again then. */

@@ -5,10 +5,11 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { MemoryFiles } from '@slotmesh/memory-host';
 import { ReplyError } from '@slotmesh/resp';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { StopSignal } from '../../src/internal/index.ts';
 import { Folder } from '../admin/folder.ts';
 import { Killed, Site } from '../admin/site.ts';
 import { primaries, range } from './joined.ts';
-import { protectedStore } from './protected.ts';
+import { protectedStore, restart } from './protected.ts';
 import { rewind } from './rewind-tool.ts';
 
 const PLAIN = 'x'.repeat(10_000);
@@ -35,9 +36,9 @@ function mark(site: Site) {
 }
 
 /** At all nodes. */
-function leaveDisk(site: Site, freeBytes: number) {
+function leaveDisk(site: Site, freeBytes: number, totalBytes = 1e9) {
   const { folders } = new MemoryFiles(site.servers.nodes[0].disk, site.servers.time as never);
-  Object.getPrototypeOf(folders).space = () => ({ totalBytes: 1e9, freeBytes });
+  Object.getPrototypeOf(folders).space = () => ({ totalBytes, freeBytes });
   onTestFinished(() => void delete Object.getPrototypeOf(folders).space);
 }
 
@@ -59,6 +60,102 @@ describe('a rewind of some keys', () => {
     leaveDisk(site, 2000);
     expect(() => rewind(site, { until, match: '*' })).toThrow('on its disk');
     expect(site.ask('DBSIZE')).toBe(201);
+  });
+});
+
+describe('the history that a rewind of some keys reads', () => {
+  const KEYS = range(3000).map((i) => `k${i}`);
+  const historiesOf = (site: Site) =>
+    site.servers.nodes.map((_node, i) =>
+      Number(/aof_history_bytes:(\d+)/.exec(String(site.call(i, 'INFO', 'slotmesh')))?.[1]),
+    );
+
+  function rewriteAll(site: Site) {
+    for (const i of site.servers.nodes.keys()) site.call(i, 'BGREWRITEAOF');
+    site.servers.advance(12_000);
+  }
+
+  /** The operator has stopped a rewind before its last key. */
+  function interrupted(shards: number, directives = {}) {
+    const site = protectedStore(shards, directives);
+    for (const key of KEYS) site.ask('SET', key, 'x'.repeat(1000));
+    const command = { until: mark(site), match: 'k*', missingOnly: true };
+    for (const node of primaries(site)) site.call(node, 'FLUSHALL');
+    const signal = new StopSignal();
+    const onSent = ([, key]: readonly unknown[]) => {
+      if (/^k\d/.test(String(Buffer.from((key ?? '') as string)))) signal.stop(new Killed());
+    };
+    expect(() => rewind(site, { ...command, signal, onSent })).toThrow(Killed);
+    expect(KEYS.some((key) => site.ask('EXISTS', key) === 0)).toBe(true);
+    return { site, command };
+  }
+
+  it('outlasts its age and a restart in every shard, until the same command has finished', () => {
+    const { site, command } = interrupted(2, { 'slotmesh-aof-history-seconds': '1' });
+    expect(String(site.ask('HVALS', 'slotmesh:restore:runs:{1C1}'))).toContain("--match 'k*'");
+    rewriteAll(site);
+    restart(site, primaries(site)[0]);
+    site.servers.advance(12_000);
+    expect(historiesOf(site)).not.toContain(0);
+    rewind(site, command);
+    const sizes = primaries(site).map((node) => Number(site.call(node, 'DBSIZE')));
+    expect(sizes[0] + sizes[1]).toBe(KEYS.length);
+    site.servers.advance(12_000);
+    expect(historiesOf(site)).toEqual([0, 0, 0, 0, 0, 0]);
+  });
+
+  it('outlasts its share of the disk, also when a rewind of other keys ends', () => {
+    const { site, command } = interrupted(1, { 'slotmesh-aof-history-disk-percent': '1' });
+    site.ask('SET', 'other', '1');
+    rewind(site, { until: command.until, match: 'other' });
+    leaveDisk(site, 9e7, 1e8);
+    rewriteAll(site);
+    rewind(site, command);
+    expect(site.ask('DBSIZE')).toBe(KEYS.length);
+  });
+
+  it('goes if nobody finishes the rewind and the disk runs short', () => {
+    const { site } = interrupted(1);
+    rewriteAll(site);
+    expect(historiesOf(site)).not.toContain(0);
+    leaveDisk(site, 1000);
+    site.servers.advance(12_000);
+    expect(historiesOf(site)).toEqual([0, 0, 0]);
+  });
+
+  it('goes a day after a rewind that nobody finishes', () => {
+    const { site } = interrupted(1, { 'slotmesh-aof-history-seconds': '1' });
+    rewriteAll(site);
+    const [key] = site.ask('KEYS', 'slotmesh:restore:keep:*') as string[];
+    expect(Math.round(Number(site.ask('TTL', key)) / 3600)).toBe(24);
+    site.ask('PEXPIRE', key, '1');
+    site.servers.advance(12_000);
+    expect(historiesOf(site)).toEqual([0, 0, 0]);
+  });
+
+  it('is no room for the writes', () => {
+    const { site, until } = flushed();
+    rewriteAll(site);
+    leaveDisk(site, 2_500_000, 1e7);
+    expect(() => rewind(site, { until, match: 'k*' })).toThrow(
+      /to keep the history that this rewind reads, \S+ needs 3\.1 MB on its disk, and has 2\.5 MB/,
+    );
+    expect(site.ask('DBSIZE')).toBe(0);
+    leaveDisk(site, 3_200_000, 1e7);
+    rewind(site, { until, match: 'k*' });
+    expect(site.ask('DBSIZE')).toBe(100);
+  });
+
+  it('needs room in the present files only if the writes cause a rewrite', () => {
+    const { site, until } = flushed();
+    const setMinimum = (bytes: string) =>
+      site.call(primaries(site)[0], 'CONFIG', 'SET', 'auto-aof-rewrite-min-size', bytes);
+    leaveDisk(site, 1_500_000);
+    setMinimum('1500000');
+    expect(() => rewind(site, { until, match: 'k*' })).toThrow('to keep the history');
+    setMinimum('64mb');
+    rewind(site, { until, match: 'k*' });
+    expect(site.ask('DBSIZE')).toBe(100);
   });
 });
 

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { covers, mayOverlap } from '../../src/backup/run-scope.ts';
-import { RUNS_KEY } from '../../src/backup/staging.ts';
+import { isToolKey, RUNS_KEY } from '../../src/backup/staging.ts';
 import { Folder } from '../admin/folder.ts';
 import { Killed, type Site } from '../admin/site.ts';
 import { primaries, range, until } from './joined.ts';
@@ -36,8 +36,8 @@ const marksOf = (site: Site) => String(site.ask('HVALS', RUNS_KEY));
 /** Runs `act` when the first batch of values has arrived, and the tool waits for its replies. */
 function afterBatch(site: Site, act: () => void) {
   let hasActed = false;
-  return ([name]: readonly unknown[]) => {
-    if (hasActed || !/^M?SET$/.test(String(name))) return;
+  return ([name, key]: readonly unknown[]) => {
+    if (hasActed || !/^M?SET$/.test(String(name)) || isToolKey(Buffer.from(key as string))) return;
     hasActed = true;
     until(site, () => lettersOf(site) === 'AC');
     act();

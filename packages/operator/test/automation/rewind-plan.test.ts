@@ -3,7 +3,7 @@
 import { keyForSlot, keySlot } from '@slotmesh/crc16-slots';
 import { latin1, ReplyError } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
-import { POSITION_SLOT, RUNS_KEY } from '../../src/backup/staging.ts';
+import { KEEP_PREFIX, POSITION_SLOT, RUNS_KEY } from '../../src/backup/staging.ts';
 import { Stopped, StopSignal } from '../../src/internal/index.ts';
 import { KeyTable } from '../../src/rewind/key-table.ts';
 import { Killed, Site } from '../admin/site.ts';
@@ -38,6 +38,8 @@ function pushList(site: Site, key: string, length = LENGTH) {
 
 const digestOf = (site: Site) => site.call(primaries(site)[0], 'DEBUG', 'DIGEST');
 const toolKeys = (site: Site) => site.ask('KEYS', 'slotmesh:*') as string[];
+const allKeys = (site: Site) => (site.ask('KEYS', '*') as string[]).sort();
+const UNFINISHED = [keyForSlot(0, KEEP_PREFIX), RUNS_KEY];
 
 /** Leaves this many bytes below `maxmemory`. */
 function leaveRoom(site: Site, bytes: number) {
@@ -62,7 +64,7 @@ function midValue(site: Site, act: () => void) {
   return ([name]: readonly unknown[]) => {
     if (isDone || name !== 'RPUSH') return;
     isDone = true;
-    until(site, () => toolKeys(site).length === 2);
+    until(site, () => toolKeys(site).length === 3);
     act();
   };
 }
@@ -234,7 +236,7 @@ describe('the room of a rewind of some keys', () => {
     const fill = () => site.call(primaries(site)[0], 'CONFIG', 'SET', 'maxmemory', '3mb');
     const onSent = atCommand('RPUSH', 1, fill);
     expect(() => rewind(site, { until: time, missingOnly: true, onSent })).toThrow('OOM');
-    expect(site.ask('DBSIZE')).toBe(0);
+    expect(allKeys(site)).toEqual(UNFINISHED);
   });
 });
 
@@ -284,7 +286,7 @@ describe("the tools' own keys", () => {
     (isDone) => {
       const { site, time, command } = deletedLists();
       expect(() => rewind(site, { ...command, diesAt: 'RPUSH' })).toThrow(Killed);
-      expect(toolKeys(site)).toHaveLength(2);
+      expect(toolKeys(site)).toHaveLength(3);
       expect(String(site.ask('HVALS', RUNS_KEY))).toContain("--match '{a}long'");
       if (isDone) rewind(site, { until: time, missingOnly: true });
       rewind(site, command);
@@ -292,12 +294,12 @@ describe("the tools' own keys", () => {
     },
   );
 
-  it('go when the run is stopped', () => {
+  it('go when the run is stopped, except for those that show an unfinished rewind', () => {
     const { site, command } = deletedLists();
     const signal = new StopSignal();
     const onSent = midValue(site, () => signal.stop(new Stopped()));
     expect(() => rewind(site, { ...command, onSent, signal })).toThrow(Stopped);
-    expect(site.ask('DBSIZE')).toBe(0);
+    expect(allKeys(site)).toEqual(UNFINISHED);
   });
 
   it('go although the primary fails meanwhile', () => {

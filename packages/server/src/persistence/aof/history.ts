@@ -1,12 +1,16 @@
 // The files that rewrites have replaced: how long they stay, and how `slotmesh rewind` reads them.
 //
 // A generation is a base with the incremental files that continue it. The oldest ones go when they are too old, when they take more
-// than their share of the disk, or when the disk has too little room for the next rewrite. During a rewind all of them stay.
+// than their share of the disk, or when the disk has too little room for the next rewrite. During a whole rewind all of them stay.
+// For its undo, and while a rewind of some keys is unfinished, they go only for that room.
 
 import type { AofFile } from '@slotmesh/aof';
 import type { CommandProcessor, HistoryPort } from '@slotmesh/commands/internal';
+import { keyForSlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { runTask } from '@slotmesh/machine/internal';
 import type { InfoField } from '@slotmesh/metrics';
+import { KEEP_PREFIX } from '@slotmesh/operator/internal';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { Config } from '../../config/config.ts';
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { FolderEntry, Host, Log } from '../../runtime/host.ts';
@@ -38,6 +42,10 @@ export interface HistoryParts {
   readonly failure: () => string | null;
 }
 
+function reserveOf({ totalBytes }: { readonly totalBytes: number }): number {
+  return Math.min(RESERVE_BYTES, RESERVE_SHARE * totalBytes);
+}
+
 export class History implements HistoryPort {
   /** When {@link prune} is due, on the monotonic clock. */
   dueMs = 0;
@@ -47,6 +55,8 @@ export class History implements HistoryPort {
   /** The base at the last beat. */
   #base: AofFile | null = null;
   #keptUntilMs: number = Number.NEGATIVE_INFINITY;
+  /** Where the key of an unfinished rewind was found last. */
+  #keepSlot = 0;
 
   constructor(parts: HistoryParts) {
     this.#parts = parts;
@@ -79,8 +89,18 @@ export class History implements HistoryPort {
     this.dueMs = host.time.monotonicMs() + (isWatched ? WATCHED_INTERVAL_MS : INTERVAL_MS);
     this.tick();
     if (config.isOn('aof-disable-auto-gc') || processor().dataset.importState.isRewinding) return;
+    // Data that are still loading may lack the key of an unfinished rewind.
+    if (processor().availability.isLoading) return;
     try {
-      const files = this.#obsolete(folder);
+      // The search for the key costs more than the search for files.
+      const isKept =
+        host.time.monotonicMs() < this.#keptUntilMs ||
+        (this.#obsolete(folder, false).length > 0 && this.#hasKeepKey());
+      const files = this.#obsolete(folder, isKept);
+      if (files.length > (isKept ? 0 : this.#tooOld(folder).length))
+        log.notice(
+          'The oldest history of the append-only file goes early, to keep room on the disk',
+        );
       for (const { name } of files) this.#downloads.forget(folder.pathOf(name));
       yield* folder.removeHistory(files);
     } catch (error) {
@@ -88,19 +108,33 @@ export class History implements HistoryPort {
     }
   }
 
-  #obsolete(folder: Folder): AofFile[] {
-    const { host, config, log, failure } = this.#parts;
-    const isUndoKept = host.time.monotonicMs() < this.#keptUntilMs;
-    const old = isUndoKept ? [] : this.#tooOld(folder);
+  /** An unfinished rewind of some keys has a key in one slot of each shard. The key expires if nobody finishes the rewind. */
+  #hasKeepKey(): boolean {
+    const [database] = this.#parts.processor().dataset.databases;
+    for (let i = 0; i < SLOT_COUNT; i++) {
+      const slot = (this.#keepSlot + i) % SLOT_COUNT;
+      if (database.countInSlot(slot) === 0) continue;
+      const key = latin1Bytes(keyForSlot(slot, KEEP_PREFIX));
+      // At the time 0 no key has expired, so the lookup deletes nothing.
+      if (!database.find(slot, key, 0, key.length, 0)) continue;
+      this.#keepSlot = slot;
+      return true;
+    }
+    return false;
+  }
+
+  /** `isKept`: neither the age nor the share of the disk counts. */
+  #obsolete(folder: Folder, isKept: boolean): AofFile[] {
+    const { host, config, failure } = this.#parts;
+    const old = isKept ? [] : this.#tooOld(folder);
     const { base, incrementals, history } = folder.manifest;
     const space = old.length < history.length ? host.files.folders?.space?.(folder.path) : null;
     if (!space) return old;
     const entries = this.#entriesOf(folder);
     const bytesOf = (files: readonly (AofFile | null)[]): number =>
       files.reduce((sum, one) => sum + (entries.get(one?.name ?? '')?.sizeBytes ?? 0), 0);
-    const reserve = Math.min(RESERVE_BYTES, RESERVE_SHARE * space.totalBytes);
-    const neededBytes = bytesOf([base, ...incrementals]) + reserve;
-    const share = isUndoKept ? 1 : config.number('slotmesh-aof-history-disk-percent') / 100;
+    const neededBytes = bytesOf([base, ...incrementals]) + reserveOf(space);
+    const share = isKept ? 1 : config.number('slotmesh-aof-history-disk-percent') / 100;
     const roomBytes = bytesOf(history) + space.freeBytes - neededBytes;
     const bytesMax = Math.min(share * space.totalBytes, roomBytes);
     // The list is sorted from new to old, and each base follows the incremental files that continue it.
@@ -109,9 +143,6 @@ export class History implements HistoryPort {
     for (let mustDrop = /space|quota/i.test(failure() ?? ''); count > 0; mustDrop = false) {
       if (!mustDrop && bytesOf(history.slice(0, count)) <= bytesMax) break;
       for (count--; count > 0 && isIncremental(history[count - 1]); ) count--;
-    }
-    if (count + old.length < history.length) {
-      log.notice('The oldest history of the append-only file goes early, to keep room on the disk');
     }
     return history.slice(count);
   }
@@ -162,12 +193,14 @@ export class History implements HistoryPort {
   describe(): string {
     const { host, folder: current, isComplete } = this.#parts;
     const folder = current();
+    const space = folder && host.files.folders?.space?.(folder.path);
     return JSON.stringify({
       nowMs: Math.floor(host.time.wallMs()),
       isComplete: isComplete(),
       manifest: folder?.manifest ?? null,
       files: folder === null ? [] : [...this.#entriesOf(folder).values()],
-      freeBytes: (folder && host.files.folders?.space?.(folder.path)?.freeBytes) ?? null,
+      freeBytes: space?.freeBytes ?? null,
+      reserveBytes: space ? reserveOf(space) : null,
     });
   }
 
