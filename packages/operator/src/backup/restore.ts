@@ -156,15 +156,16 @@ export function* restore(
       ? `Write the missing keys of slots ${briefly(backup.lost)} from ${folder.path}. Keys that exist stay, and so do all other slots`
       : `Write ${count(keys, 'key')} and ${count(libraries, 'function library', 'function libraries')} from ${folder.path} to ${count(primaries.length, 'primary', 'primaries')}`,
     *run() {
+      const untilStopped = <T>(work: () => ClusterTask<T>) => retry(run, work, run.isStopped);
       try {
-        yield* retry(run, function* () {
+        yield* untilStopped(function* () {
           yield* mark.takeOver(cluster, yield* primariesOf(cluster));
         });
-        isDone = yield* retry(run, () => attemptWithRoom(run, backup, headroom, mark));
+        isDone = yield* untilStopped(() => attemptWithRoom(run, backup, headroom, mark));
       } finally {
         if (!isDone) yield* mark.abandon(cluster);
       }
-      const overfull = isDone ? yield* retry(run, () => overfullText(cluster, crowded)) : null;
+      const overfull = isDone ? yield* untilStopped(() => overfullText(cluster, crowded)) : null;
       if (overfull === null) return;
       const rest = later.length > 0 ? ', and restore again for the users and settings' : '';
       refuse(`all keys are written, but ${overfull}. Raise maxmemory or delete keys${rest}`);

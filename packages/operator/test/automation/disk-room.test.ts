@@ -216,6 +216,29 @@ describe('a restore', () => {
     expect(() => plan(noise)).toThrow(NO_ROOM);
   });
 
+  it.each([
+    ['The append-only file cannot be written: No space left on device', 'free space on the disk'],
+    ['Fewer replicas are in sync than min-replicas-to-write', "'check' says more"],
+    ['The cluster is down', 'some slots have no owner'],
+  ])('ends at its time limit, with fitting advice, while a shard says: %s', (reason, advice) => {
+    const { site, restore } = flushed();
+    const problems: unknown[] = [];
+    const admin = site.admin({ timeLimitMs: 2000, onProgress: (one) => problems.push(one) });
+    const { start } = site.run(admin.plan(restore));
+    let refusals = 0;
+    site.answer = ({ command }) => {
+      if (command[0] !== 'GET') return undefined;
+      refusals++;
+      return new ReplyError(`CLUSTERDOWN ${reason}`);
+    };
+    expect(start && site.run(start()).outcome).toBe('timeLimit');
+    // An attempt follows each quarter of a second.
+    expect(refusals).toBeLessThan(12);
+    expect(JSON.stringify(problems)).toContain(`${reason}': ${advice}`);
+    site.answer = () => undefined;
+    expect(site.operate(restore)?.outcome).toBe('done');
+  });
+
   it('starts for a user who may not ask for the disk', () => {
     const { site, restore } = flushed();
     leaveDisk(site, 400_000);

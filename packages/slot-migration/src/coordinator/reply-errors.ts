@@ -16,6 +16,7 @@ const TARGET_PREFIX = 'ERR Target instance replied with error: ';
 
 const LOGIN_REFUSAL = /^(WRONGPASS|ERR AUTH|ERR invalid password)/;
 const FORBIDDEN_COMMAND = /^NOPERM .* to run the '([^']+)' command/;
+const DISK_ADVICE = 'free space on the disk of that node, or repair the disk';
 
 const TARGET_RULES: readonly ErrorRule[] = [
   {
@@ -59,10 +60,18 @@ const RULES: readonly ErrorRule[] = [
     advice: 'check that the source can connect to the target',
   },
   {
-    pattern: /^(CLUSTERDOWN|MASTERDOWN)/,
+    // A shard with durable writes says CLUSTERDOWN where another node says MISCONF.
+    pattern: /^CLUSTERDOWN The append-only file/,
+    code: 'CLUSTER_DOWN',
+    advice: DISK_ADVICE,
+  },
+  { pattern: /^MISCONF/, code: 'COMMAND_REFUSED', advice: DISK_ADVICE },
+  {
+    pattern: /^(CLUSTERDOWN (Hash slot not served|The cluster is down)|MASTERDOWN)/,
     code: 'CLUSTER_DOWN',
     advice: 'some slots have no owner, or too few primaries run: repair the cluster first',
   },
+  { pattern: /^CLUSTERDOWN/, code: 'CLUSTER_DOWN', advice: "'check' says more" },
   {
     // A node lists a migration as failed up to a tenth of a second before it releases the slots.
     pattern:

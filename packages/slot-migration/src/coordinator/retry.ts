@@ -31,9 +31,14 @@ export function pollDelayMs(waitedMs: number): number {
 /**
  * Runs `work` until it succeeds. Before each further attempt, looks at the cluster again: a replica may have replaced one
  * of the nodes. So `work` has to begin with the state of the cluster, and must not rely on what an earlier attempt did.
- * @throws MigrationError if the error does not pass by itself, or no key has moved for `patienceMs`
+ * Work that closes slots has to continue after the run was stopped. Other work passes `givesUp`.
+ * @throws MigrationError if the error does not pass by itself, no key has moved for `patienceMs`, or `givesUp` returns true
  */
-export function* retry<T>(parts: MigrationParts, work: () => ClusterTask<T>): ClusterTask<T> {
+export function* retry<T>(
+  parts: MigrationParts,
+  work: () => ClusterTask<T>,
+  givesUp: () => boolean = () => false,
+): ClusterTask<T> {
   const { cluster, limits, meter } = parts;
   let failingSinceMs: number | null = null;
   let { keysDone } = meter.progress;
@@ -42,7 +47,7 @@ export function* retry<T>(parts: MigrationParts, work: () => ClusterTask<T>): Cl
       if (failingSinceMs !== null) yield* cluster.look();
       return yield* work();
     } catch (error) {
-      if (!(error instanceof MigrationError && error.isPassing)) throw error;
+      if (!(error instanceof MigrationError && error.isPassing) || givesUp()) throw error;
       const hasMoved = meter.progress.keysDone > keysDone;
       keysDone = meter.progress.keysDone;
       if (failingSinceMs === null || hasMoved) failingSinceMs = cluster.nowMs;
