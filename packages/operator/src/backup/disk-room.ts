@@ -10,7 +10,7 @@ import { encodeCommands } from '@slotmesh/resp';
 import { fieldsOf, textOf } from '@slotmesh/resp/internal';
 import type { ClusterTask } from '@slotmesh/slot-migration';
 import { type ClusterAccess, isFailure } from '@slotmesh/slot-migration/internal';
-import { type LiveNode, ownersOf } from '../admin/survey.ts';
+import { type LiveNode, ownersOf, replicasMinOf } from '../admin/survey.ts';
 import type { KeyCommand } from './key-commands.ts';
 import { noDiskText } from './room.ts';
 
@@ -58,7 +58,7 @@ export interface ShardWrites {
 }
 
 export interface DiskVerdict {
-  /** Null unless a primary cannot fit the writes, or they would push out the history that was read. */
+  /** Null unless a node that its shard needs cannot fit the writes, or they would push out the history that was read. */
   readonly refusal: string | null;
   /** Sentences for the plan. */
   readonly warnings: readonly string[];
@@ -76,7 +76,9 @@ export function* checkDisks(
     const writes = writesTo(primary.slots);
     if (writes.memoryBytes === 0) continue;
     let need: Need | undefined;
-    for (const node of [primary, ...nodes.filter((one) => one.primary === primary.id)]) {
+    const replicas = nodes.filter((one) => one.primary === primary.id);
+    let spareReplicas = replicas.length - replicasMinOf(primary);
+    for (const node of [primary, ...replicas]) {
       const names = read.flatMap((one) => (one.node === node.id ? one.names : []));
       const disk = yield* diskOf(cluster, node, names);
       if (disk === null) continue;
@@ -97,8 +99,8 @@ export function* checkDisks(
       need ??= measure(writes);
       if (need.bytes <= disk.roomBytes) continue;
       const text = noDiskText(node.name, need.bytes, disk.roomBytes);
-      // A shard keeps serving without one of its replicas.
-      if (node !== primary) warnings.push(`Warning: the replica ${text}.`);
+      // A shard keeps serving without the replicas that `min-replicas-to-write` does not need.
+      if (node !== primary && spareReplicas-- > 0) warnings.push(`Warning: the replica ${text}.`);
       else if (
         need.packedBytes <= disk.roomBytes + disk.currentBytes &&
         (yield* rewritesWithin(cluster, node, disk.roomBytes))

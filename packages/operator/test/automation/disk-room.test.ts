@@ -205,6 +205,18 @@ describe('a restore', () => {
     expect(site.lines.join()).toMatch(/Warning: the replica \S+ needs 1\.0 MB/);
   });
 
+  it('is refused if no replica fits, because a store needs one', () => {
+    const { site, restore } = flushed();
+    const [primary] = primaries(site);
+    const listing = JSON.parse(String(site.call((primary + 1) % 3, 'CLUSTER', 'HISTORY', 'LIST')));
+    site.answer = ({ address, command }) =>
+      command[1] === 'HISTORY' && address.host !== site.address(primary).host
+        ? new TextEncoder().encode(JSON.stringify({ ...listing, freeBytes: 400_000 }))
+        : undefined;
+    expect(() => site.operate(restore)).toThrow(NO_ROOM);
+    expect(site.ask('DBSIZE')).toBe(0);
+  });
+
   it('only warns if a rewrite may compress the keys in time', () => {
     const plan = (valueAt?: (i: number) => string) => {
       const { restore } = flushed(valueAt);
