@@ -143,6 +143,7 @@ const UNSUPPORTED: Partial<Record<NodeJS.Platform, string[]>> = {
   // It lacks signals, sh, unix sockets or file modes.
   win32: [
     'apps/node/test/deprecated.test.ts',
+    'apps/proxy/test/unix-socket.test.ts',
     'apps/slotmesh/test/{container,program}.test.ts',
     'apps/slotmesh/test/aof/commands.test.ts',
     'apps/slotmesh/test/launcher/local-cluster.test.ts',

@@ -2,8 +2,9 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
+import { resolve } from 'node:path';
 import { type Listener, type Logger, listenForSockets, StatusServer } from '@slotmesh/io';
-import { Connection } from '@slotmesh/io/internal';
+import { Connection, listenForUnixSockets, requireUnusedSocket } from '@slotmesh/io/internal';
 import { refuseClient } from '@slotmesh/proxy-core';
 import { resolveBind } from './host/resolve-bind.ts';
 import { checkRest } from './host/rest.ts';
@@ -53,8 +54,8 @@ export class RedisProxy {
   /**
    * Starts a proxy. Clients can connect when this resolves. Their commands wait until the cluster answers.
    *
-   * Settings that are not given have their defaults; `cluster` has none. Rejects with a SettingsError, with a ListenError if a port is
-   * taken, or with a WorkerError.
+   * Settings that are not given have their defaults; `cluster` has none. Rejects with a SettingsError, with a ListenError if a port or
+   * the unix socket is taken, or with a WorkerError.
    */
   static async start(settings: Partial<ProxySettings>): Promise<RedisProxy> {
     const proxy = new RedisProxy(withDefaults(settings));
@@ -67,7 +68,7 @@ export class RedisProxy {
     return proxy;
   }
 
-  /** The port for clients; the TLS port if there is no other. */
+  /** The port for clients; the TLS port if there is no other, and -1 with only a unix socket. */
   get port(): number {
     return this.#port ?? this.#tlsPort ?? NO_PORT;
   }
@@ -96,15 +97,31 @@ export class RedisProxy {
     }
     if (port !== NO_PORT) this.#port = this.#listen(addresses, port, { isTls: false });
     if (tlsPort !== undefined) this.#tlsPort = this.#listen(addresses, tlsPort, { isTls: true });
-    await this.#workers.start(this.port);
+    await this.#workers.start(Math.max(this.port, 0));
+    await this.#listenUnix();
     if (restPort !== undefined) {
       this.#restPort = this.#listen(addresses, restPort, { isTls: restTls, isRest: true });
       this.log.notice(`Serving Upstash's HTTP protocol on port ${this.#restPort}`);
     }
+    if (this.port === NO_PORT) return;
     const secure = this.#port === null ? ' with TLS' : `, and with TLS on port ${this.#tlsPort}`;
     this.log.notice(
       `Ready to accept connections on port ${this.port}${this.#tlsPort === null ? '' : secure}`,
     );
+  }
+
+  /** Closing the listener removes its file. */
+  async #listenUnix(): Promise<void> {
+    const { unixSocket, unixSocketPerm: mode = 0 } = this.settings;
+    if (!unixSocket) return;
+    const path = resolve(unixSocket);
+    // A proxy that lost its path would get no more clients, and would remove the other's file at its stop.
+    await requireUnusedSocket(path);
+    const kind = { isTls: false, unixPath: path };
+    this.#listeners.push(
+      await listenForUnixSockets({ path, mode }, (socket) => this.#accept(socket, kind)),
+    );
+    this.log.notice(`Ready to accept connections at ${path}`);
   }
 
   /** Returns the port. All addresses have the same one, also if any free one is taken. */

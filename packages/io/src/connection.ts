@@ -68,6 +68,7 @@ export interface TlsPeer {
 
 /** What has happened on an accepted socket before it gets its handler. */
 interface Prelude {
+  readonly unixPath?: string | undefined;
   /** It is a TLS socket, and its handshake has finished. */
   readonly peer?: TlsPeer;
   /** These bytes were read from it in the current callback. */
@@ -114,18 +115,20 @@ export class Connection {
   #isFinished = false;
   #reason: CloseReason | null = null;
   #peer: TlsPeer | undefined;
+  #unixPath: string | undefined;
 
   protected constructor(handler: ConnectionHandler) {
     this.#handler = handler;
     this.#socket = undefined as unknown as Socket;
   }
 
-  /** Takes over a socket that a server has accepted and paused. */
+  /** Takes over a socket that a server has accepted and paused. `unixPath`, the path of a unix socket, becomes both of its addresses. */
   static accepted(
     raw: Socket,
     handlerOf: (connection: Connection) => ConnectionHandler,
+    unixPath?: string,
   ): Connection {
-    return Connection.resumed(raw, {}, handlerOf);
+    return Connection.resumed(raw, { unixPath }, handlerOf);
   }
 
   /**
@@ -134,12 +137,13 @@ export class Connection {
    */
   static resumed(
     socket: Socket,
-    { peer, received }: Prelude,
+    { peer, received, unixPath }: Prelude,
     handlerOf: (connection: Connection) => ConnectionHandler,
   ): Connection {
     const late = new LateHandler();
     const connection = new Connection(late);
     connection.#peer = peer;
+    connection.#unixPath = unixPath;
     connection.#attach(socket);
     if (peer === undefined) connection.#startAccepted();
     else connection.#startTls(connection.#newTlsWriter());
@@ -168,15 +172,15 @@ export class Connection {
     return this.#peer;
   }
 
-  /** '' where the other side has closed the connection already, and for a unix socket. */
+  /** '' where the other side has closed the connection already, and for a unix socket that was accepted without its path. */
   get remoteAddress(): string {
-    return this.#socket.remoteAddress ?? '';
+    return this.#unixPath ?? this.#socket.remoteAddress ?? '';
   }
   get remotePort(): number {
     return this.#socket.remotePort ?? 0;
   }
   get localAddress(): string {
-    return this.#socket.localAddress ?? '';
+    return this.#unixPath ?? this.#socket.localAddress ?? '';
   }
   get localPort(): number {
     return this.#socket.localPort ?? 0;

@@ -175,7 +175,15 @@ function openUnix(path: string, backlog: number, server: Server): Promise<void> 
  * before the bits are set: the socket is made under a umask that denies all, then opened up.
  * Rejects with a {@link ListenError}.
  */
-export async function listenUnix(options: UnixListenOptions, accept: Accept): Promise<Listener> {
+export function listenUnix(options: UnixListenOptions, accept: Accept): Promise<Listener> {
+  return listenForUnixSockets(options, acceptor(accept));
+}
+
+/** Like {@link listenUnix}, but gives sockets as {@link listenForSockets} does. */
+export async function listenForUnixSockets(
+  options: UnixListenOptions,
+  onSocket: (socket: Socket) => void,
+): Promise<Listener> {
   const { path, mode = 0, backlog = 511 } = readOptions(UNIX_RULES, options);
   if (process.platform !== 'win32' && Buffer.byteLength(path) > UNIX_PATH_BYTES_MAX) {
     throw new ListenError(path, { code: 'ENAMETOOLONG' });
@@ -185,7 +193,7 @@ export async function listenUnix(options: UnixListenOptions, accept: Accept): Pr
   } catch (error) {
     if (errorCode(error) !== 'ENOENT') throw new ListenError(path, error);
   }
-  const server = serverFor(acceptor(accept));
+  const server = serverFor(onSocket);
   // bind() happens inside listen(), before it returns: the umask spans just that.
   const umask = mode === 0 ? null : process.umask(0o777);
   let opened: Promise<void>;

@@ -16,9 +16,14 @@ import {
   type ProxyTlsSettings,
   TLS_ROWS,
 } from './tls-settings.ts';
+import { checkUnixSettings, type ProxyUnixSettings, UNIX_ROWS } from './unix-settings.ts';
 
 /** All settings of a proxy. */
-export interface ProxySettings extends ProxyCoreSettings, ProxyTlsSettings, ProxyRestSettings {
+export interface ProxySettings
+  extends ProxyCoreSettings,
+    ProxyTlsSettings,
+    ProxyRestSettings,
+    ProxyUnixSettings {
   /** Port for clients. 0 takes any free one; -1 is none, which is the default with `tlsPort`. */
   readonly port: number;
   /** IP addresses or host names on which clients can connect. */
@@ -54,8 +59,8 @@ export function withDefaults(given: Partial<ProxySettings>): ProxySettings {
 /** Refuses settings that contradict each other. @throws SettingsError */
 export function checkSettings(settings: ProxySettings): void {
   if (settings.cluster.length === 0) throw new SettingsError('cluster has no address');
-  if (settings.port === NO_PORT && settings.tlsPort === undefined) {
-    throw new SettingsError('the proxy needs a port or a tls-port');
+  if (settings.port === NO_PORT && settings.tlsPort === undefined && !settings.unixSocket) {
+    throw new SettingsError('the proxy needs a port or a tls-port, or a unixsocket');
   }
   if (settings.availabilityZone && settings.reads === 'primary') {
     throw new SettingsError('availability-zone concerns reads from replicas: give --reads too');
@@ -67,6 +72,7 @@ export function checkSettings(settings: ProxySettings): void {
   }
   checkTlsSettings(settings);
   checkRestSettings(settings);
+  checkUnixSettings(settings);
 }
 
 /** Settings that can change while the proxy runs. */
@@ -108,8 +114,8 @@ const rows: readonly Row<ProxySettings>[] = [
   {
     name: 'port',
     value: 'N',
-    help: 'port for clients (7777); 0 takes any free one',
-    read: (text, name) => ({ port: numberOf(name, text, 0, 65_535) }),
+    help: 'port for clients (7777); 0 takes any free one, and none opens no port',
+    read: (text, name) => ({ port: text === 'none' ? NO_PORT : numberOf(name, text, 0, 65_535) }),
   },
   {
     name: 'bind',
@@ -117,6 +123,7 @@ const rows: readonly Row<ProxySettings>[] = [
     help: 'addresses for clients (127.0.0.1); 0.0.0.0 is every one',
     read: (text) => ({ bind: listOf(text) }),
   },
+  ...UNIX_ROWS,
   {
     name: 'password',
     value: 'TEXT',

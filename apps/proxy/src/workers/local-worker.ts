@@ -62,14 +62,14 @@ export class LocalWorker implements WorkerGroup {
     this.#rest = await startRest(this.#core, () => this.settings, this.#log);
   }
 
-  accept({ id, isTls, isRest }: Arrival, socket: Socket): void {
+  accept({ id, isTls, isRest, unixPath }: Arrival, socket: Socket): void {
     const { server } = this.#tls;
     const serve = (connection: ProxyConnection & { readonly tls: TlsPeer | undefined }) =>
       this.#core.accept(connection, id, usersOf(connection.tls, this.settings));
     if (isRest) {
       this.#rest?.accept(socket, id, isTls ? server : undefined);
       socket.once('close', () => this.#peers?.clientLeft());
-    } else if (!isTls) Connection.accepted(socket, serve);
+    } else if (!isTls) Connection.accepted(socket, serve, unixPath);
     else if (server === undefined) socket.destroy();
     else this.#handshakes.accept(socket, { server }, serve);
   }

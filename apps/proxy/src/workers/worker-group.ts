@@ -19,6 +19,8 @@ export interface Arrival {
   readonly isTls: boolean;
   /** Whether it speaks HTTP. */
   readonly isRest?: boolean;
+  /** Set if it has come to the unix socket. */
+  readonly unixPath?: string;
 }
 
 /** What all workers of a proxy have in common. */

@@ -4,7 +4,7 @@ export { type CloseReason, Connection } from '../connection.ts';
 export { inheritOwner } from '../file-owner.ts';
 export { fileVersion } from '../file-version.ts';
 export { unlessForbidden } from '../forbidden.ts';
-export { listenTcp, listenUnix } from '../listener.ts';
+export { listenForUnixSockets, listenTcp, listenUnix } from '../listener.ts';
 export { HeldLock, lockWord } from '../lock/held-lock.ts';
 export {
   containerBytes,
@@ -14,5 +14,6 @@ export {
 } from '../memory-limits.ts';
 export { NodeTime } from '../node-time.ts';
 export { printable } from '../printable.ts';
-export { type SocketAddress, socketAddress } from '../socket-address.ts';
+export { type SocketAddress, socketAddress, UNIX_PATH_BYTES_MAX } from '../socket-address.ts';
 export { removeLeftovers } from '../temporary-files.ts';
+export { requireUnusedSocket } from '../unused-socket.ts';

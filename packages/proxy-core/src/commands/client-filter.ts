@@ -17,7 +17,7 @@ const FIELDS: ClientFields<Client> = {
   texts: new Map<string, (client: Client) => string>([
     ['addr', addressOf],
     ['laddr', localAddressOf],
-    ['ip', ({ connection }) => connection.remoteAddress],
+    ['ip', (client) => (usesUnixSocket(client) ? '' : client.connection.remoteAddress)],
     ['name', ({ name }) => name],
     ['lib-name', ({ libraryName }) => libraryName],
     ['lib-ver', ({ libraryVersion }) => libraryVersion],
@@ -25,9 +25,13 @@ const FIELDS: ClientFields<Client> = {
   type: () => 'normal',
   user: ({ userName }) => userName,
   database: ({ database }) => database,
-  flags: () => 'N',
+  flags: (client) => (usesUnixSocket(client) ? 'U' : 'N'),
   capa: ({ capabilities }) => capabilities,
 };
+
+export function usesUnixSocket({ connection }: Client): boolean {
+  return connection.localPort === 0 && connection.localAddress !== '';
+}
 
 export function addressOf({ connection }: Client): string {
   return `${connection.remoteAddress}:${connection.remotePort}`;

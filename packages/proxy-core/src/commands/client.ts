@@ -4,7 +4,13 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { textAt, wordAt } from '../protocol/arguments.ts';
 import { merge, sum } from '../protocol/merge-replies.ts';
 import { utf8Text } from '../runtime/bytes.ts';
-import { addressOf, type Filter, filterOf, localAddressOf } from './client-filter.ts';
+import {
+  addressOf,
+  type Filter,
+  filterOf,
+  localAddressOf,
+  usesUnixSocket,
+} from './client-filter.ts';
 import type { Client, CommandRules, ProxyFacts } from './rule.ts';
 import { redirectIdOf } from './tracking.ts';
 
@@ -91,6 +97,7 @@ export function lineOf(client: Client): string {
   const { connection } = client;
   const seconds = (sinceMs: number) =>
     Math.floor((client.proxy.time.monotonicMs() - sinceMs) / 1000);
+  const flags = (client.tracker === null ? '' : 't') + (usesUnixSocket(client) ? 'U' : '');
   return [
     `id=${client.id}`,
     `addr=${addressOf(client)}`,
@@ -98,7 +105,7 @@ export function lineOf(client: Client): string {
     `name=${client.name}`,
     `age=${seconds(client.connectedMs)}`,
     `idle=${seconds(client.activeMs)}`,
-    `flags=${client.tracker === null ? 'N' : 't'} capa=${client.capabilities} db=${client.database} sub=0 psub=0 ssub=0 multi=-1`,
+    `flags=${flags || 'N'} capa=${client.capabilities} db=${client.database} sub=0 psub=0 ssub=0 multi=-1`,
     `omem=${connection.unsentBytes}`,
     `cmd=${client.lastCommand || 'NULL'}`,
     `user=${client.userName} redir=${redirectIdOf(client)}`,

@@ -44,6 +44,7 @@ export interface Connection {
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localAddress: string;
+  /** 0 with a `localAddress` stands for a unix socket. Both addresses are then its path. */
   readonly localPort: number;
   /** Set if the connection of a client uses TLS. */
   readonly tls?: object | undefined;
