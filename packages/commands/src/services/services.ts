@@ -166,9 +166,18 @@ export abstract class Services {
     }
     const numbered = this.messages.publish(sharded, channel, message);
     const receivers = this.#deliver(numbered, sharded, channel, message);
-    if (numbered === null) this.ports.cluster?.publish(sharded, channel, message);
-    else this.ports.cluster?.publish(sharded, channel, message, true);
+    this.#sendOnBus(sharded, channel, message, numbered !== null);
     return receivers;
+  }
+
+  /** The copy waits until the members have the next byte of the stream, so that byte must not precede the message. */
+  #sendOnBus(sharded: boolean, channel: Uint8Array, text: Uint8Array, isNumbered: boolean): void {
+    const { cluster } = this.ports;
+    if (cluster === null) return;
+    if (this.feed.holdsMessages)
+      this.feed.afterMessages(() => this.#sendOnBus(sharded, channel, text, isNumbered));
+    else if (isNumbered) cluster.publish(sharded, channel, text, true);
+    else cluster.publish(sharded, channel, text);
   }
 
   readonly #publishDeferred = (args: Arguments, sharded: number): void => {

@@ -154,9 +154,19 @@ export class NumberedMessages {
     const receivers = pubsub.publish(sharded, channel, text, this.#subscribers);
     // The output of a primary that is down waits only on request.
     for (const session of this.#subscribers.opened) this.#awaitMembers(session);
+    if (receivers > 0 && this.#server.feed.holdsMessages) this.#awaitMembersAgain();
     this.#subscribers.close(number);
     if (run.addedBytes - (this.#renewed?.bytes ?? 0) >= RENEWAL_BYTES) this.#renewPositions();
     return receivers;
+  }
+
+  /** A member may acknowledge a note of the time that precedes the message, and still lack the message. */
+  #awaitMembersAgain(): void {
+    const sessions = [...this.#subscribers.opened];
+    this.#server.feed.afterMessages(() => {
+      if (this.#server.durableReplies === null) return;
+      for (const session of sessions) this.#awaitMembers(session);
+    });
   }
 
   /** Begins a term, unless this node has one, and one for each arrival of slots. */

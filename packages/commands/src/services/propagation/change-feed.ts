@@ -2,8 +2,12 @@
 //
 // There are three sinks: the replicas, the append-only file, and the migrations that repeat the changes of large collections at another
 // node. Each gets the commands that a mask selects for it, so each needs its own MULTI and EXEC.
+//
+// A note of the time precedes a unit that writes. The note goes into every file, so a unit that only publishes must not have one. Therefore
+// the messages at the start of a unit are held until its first write, or its end.
 
 import type { Arguments } from '@slotmesh/resp';
+import { ArgumentQueue, QueueReader } from '../../bytes/argument-queue.ts';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { ReplicationFeed } from '../../ports/replication-port.ts';
 import type { KeyPositions } from './key-positions.ts';
@@ -12,7 +16,12 @@ import type { StreamTime } from './stream-time.ts';
 /** Bits of a mask. The first two have the values of `redis.REPL_AOF` and `redis.REPL_REPLICA`. */
 export const Sink = { file: 1, replicas: 2, migration: 4, all: 7 } as const;
 
+/** A further bit of a mask: the command changes no data, also at a replica. */
+export const MESSAGE = 8;
+
 const STORED = Sink.file | Sink.replicas;
+/** A unit with more messages before its first write is taken for a unit that writes. */
+const HELD_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
 export const ANY_DATABASE = -1;
 export const MULTI: Arguments = new CommandBuffer().begin('MULTI');
@@ -35,6 +44,10 @@ export class ChangeFeed {
   /** The unit may have several commands. Most units have one, which needs no frame. */
   #isFraming = false;
   #isUnitInFile = false;
+  /** The unit has had its chance of a note of the time. Until then the replicas get nothing of the unit. */
+  #isUnitTimed = false;
+  /** These run when the replicas have got the held messages. */
+  #afterMessages: (() => void)[] = [];
   /** No sink gets anything, because the commands of a file are being replayed. */
   isSuspended = false;
   /** Gives the notes that precede writes. */
@@ -71,7 +84,7 @@ export class ChangeFeed {
 
   /** Feeds a command that stands alone. */
   send(sinks: number, database: number, command: Arguments): void {
-    if ((sinks & STORED) === STORED) this.#noteTime();
+    if ((sinks & STORED) === STORED && !this.#isFraming) this.#noteTime();
     this.#send(sinks & this.#activeSinks, database, command);
     if (this.#keys.isActive && (sinks & STORED) !== 0) this.#keys.noteFed(command, true);
   }
@@ -85,10 +98,35 @@ export class ChangeFeed {
     if (!isInUnit) this.endUnit();
   }
 
-  /** A note never stands inside a unit. */
+  /** A note never stands inside a transaction. */
   #noteTime(): void {
-    const note = this.#isFraming ? null : this.time?.due();
+    const note = this.#isUnitTimed || this.#file.isOpen ? null : this.time?.due();
     if (note) this.#send(STORED & this.#activeSinks, ANY_DATABASE, note);
+  }
+
+  /** The unit writes, or may do so after the replicas have got its start. */
+  #timeUnit(): void {
+    const { holdsMessages } = this;
+    this.#noteTime();
+    this.#isUnitTimed = true;
+    if (!holdsMessages) return;
+    this.#replicas.open();
+    this.#messagesFed();
+  }
+
+  /** A note of the time may still get before the unit's messages. So the next byte of the stream need not be one of the unit. */
+  get holdsMessages(): boolean {
+    return !this.#isUnitTimed && this.#replicas.heldCount > 0;
+  }
+
+  /** Runs `task` when the messages are in the stream, unless their unit is dropped. Only while {@link holdsMessages} is true. */
+  afterMessages(task: () => void): void {
+    this.#afterMessages.push(task);
+  }
+
+  #messagesFed(): void {
+    if (this.#afterMessages.length === 0) return;
+    for (const task of this.#afterMessages.splice(0)) task();
   }
 
   /** To be called regularly, between commands. */
@@ -106,24 +144,28 @@ export class ChangeFeed {
   /** Feeds a command of a unit. `isLast`: no other follows before {@link endUnit}. */
   add(sinks: number, database: number, command: Arguments, isLast: boolean): void {
     const chosen = sinks & this.#activeSinks;
-    // A write may follow a published message in its unit.
-    if ((sinks & Sink.replicas) !== 0 && (!isLast || (sinks & Sink.file) !== 0)) this.#noteTime();
+    const isWrite = (sinks & (Sink.replicas | MESSAGE)) === Sink.replicas;
     if ((chosen & Sink.file) !== 0) this.#isUnitInFile = true;
     if (this.#keys.isActive && (chosen & STORED) !== 0) this.#keys.noteFed(command, false);
     if (isLast && !this.#isFraming) {
+      if (isWrite) this.#noteTime();
       this.#send(chosen, database, command);
       return;
     }
     this.#isFraming = true;
-    if ((chosen & Sink.replicas) !== 0) this.#replicas.add(database, command, isLast);
+    if (isWrite || this.#replicas.heldBytes > HELD_MESSAGE_BYTES_MAX) this.#timeUnit();
+    if ((chosen & Sink.replicas) !== 0) {
+      if (this.#isUnitTimed || isLast) this.#replicas.add(database, command, isLast);
+      else this.#replicas.hold(database, command);
+    }
     if ((chosen & Sink.file) !== 0) this.#file.add(database, command, isLast);
     if ((chosen & Sink.migration) !== 0) this.#migration.add(database, command, isLast);
   }
 
-  /** The unit will have several commands for these sinks, so its first one need not be held. */
+  /** The unit writes, and will have several commands for these sinks, so its first one need not be held. */
   frameUnit(sinks: number): void {
     const chosen = sinks & this.#activeSinks;
-    if ((sinks & Sink.replicas) !== 0) this.#noteTime();
+    if ((sinks & Sink.replicas) !== 0) this.#timeUnit();
     this.#isFraming = true;
     if ((chosen & Sink.replicas) !== 0) this.#replicas.begin();
     if ((chosen & Sink.file) !== 0) this.#file.begin();
@@ -131,6 +173,7 @@ export class ChangeFeed {
 
   /** Feeds all that the unit has so far, and leaves the unit open. */
   flushUnit(): void {
+    if (this.holdsMessages) this.#timeUnit();
     this.#replicas.open();
     this.#file.open();
     this.#migration.open();
@@ -147,9 +190,11 @@ export class ChangeFeed {
     this.#isUnitInFile = false;
     if (this.#isFraming) {
       this.#isFraming = false;
+      this.#isUnitTimed = false;
       this.#replicas.end();
       this.#file.end();
       this.#migration.end();
+      this.#messagesFed();
     }
     this.#keys.unitEnded();
     return isInFile;
@@ -157,7 +202,10 @@ export class ChangeFeed {
 
   /** These sinks get nothing more of what the unit has done so far, and no EXEC. */
   dropUnit(sinks: number): void {
-    if ((sinks & Sink.replicas) !== 0) this.#replicas.drop();
+    if ((sinks & Sink.replicas) !== 0) {
+      this.#replicas.drop();
+      this.#afterMessages = [];
+    }
     if ((sinks & Sink.file) !== 0) this.#file.drop();
     if ((sinks & Sink.migration) !== 0) this.#migration.drop();
   }
@@ -172,16 +220,22 @@ export class ChangeFeed {
 /** Puts MULTI and EXEC around the commands of a unit, if one sink gets more than one of them. */
 class UnitFrame {
   readonly sink: ReplicationFeed;
-  /** The first command of the unit. It is fed when it is known whether there is a second. */
-  #held: Arguments | null = null;
-  readonly #copy = new CommandBuffer();
-  #heldDatabase = 0;
   /** MULTI has been fed. */
-  #isOpen = false;
-  #hasCommands = false;
+  isOpen = false;
+  /** The commands that are not fed yet, with their databases. The first one waits until it is known whether there is a second. */
+  readonly #held = new ArgumentQueue();
+  readonly #reader = new QueueReader();
 
   constructor(sink: ReplicationFeed) {
     this.sink = sink;
+  }
+
+  get heldCount(): number {
+    return this.#held.length;
+  }
+
+  get heldBytes(): number {
+    return this.#held.heldBytes;
   }
 
   #send(database: number, command: Arguments): void {
@@ -189,49 +243,54 @@ class UnitFrame {
   }
 
   add(database: number, command: Arguments, isLast: boolean): void {
-    if (this.#hasCommands || isLast) {
+    if (this.isOpen || this.heldCount > 0 || isLast) {
       this.open();
       this.sink.command(database, command);
-    } else {
-      this.#held = this.#copy.clear().argumentsFrom(command, 0);
-      this.#heldDatabase = database;
-    }
-    this.#hasCommands = true;
+    } else this.hold(database, command);
+  }
+
+  /** Keeps a copy of a command. Only before MULTI has been fed. */
+  hold(database: number, command: Arguments): void {
+    this.#held.add(command, 0, database - ANY_DATABASE);
   }
 
   /** Feeds MULTI, unless the unit has commands already. */
   begin(): void {
-    if (this.#hasCommands) return;
-    this.#hasCommands = true;
-    this.#isOpen = true;
+    if (this.isOpen || this.heldCount > 0) return;
+    this.isOpen = true;
     this.#send(ANY_DATABASE, MULTI);
   }
 
-  /** Feeds MULTI and the held command, if there is one. */
+  /** Feeds MULTI and the held commands, if there are any. */
   open(): void {
-    const held = this.#held;
-    if (held === null) return;
-    this.#held = null;
-    this.#isOpen = true;
+    if (this.heldCount === 0) return;
+    this.isOpen = true;
     this.#send(ANY_DATABASE, MULTI);
-    this.#send(this.#heldDatabase, held);
-    this.#copy.clear();
+    this.#sendHeld();
+  }
+
+  #sendHeld(): void {
+    for (const held = this.#held.read(this.#reader); held.next(); )
+      this.#send(held.number + ANY_DATABASE, held);
+    this.#clear();
   }
 
   end(): void {
-    if (!this.#hasCommands) return;
-    const held = this.#held;
-    const isOpen = this.#isOpen;
-    this.drop();
-    if (isOpen) this.#send(ANY_DATABASE, EXEC);
-    else if (held !== null) this.#send(this.#heldDatabase, held);
-    this.#copy.clear();
+    if (this.heldCount > 1) this.open();
+    if (this.isOpen) {
+      this.isOpen = false;
+      this.#send(ANY_DATABASE, EXEC);
+    } else if (this.heldCount > 0) this.#sendHeld();
   }
 
   drop(): void {
-    this.#held = null;
-    this.#isOpen = false;
-    this.#hasCommands = false;
+    this.isOpen = false;
+    this.#clear();
+  }
+
+  #clear(): void {
+    this.#held.clear();
+    this.#reader.open(null);
   }
 }
 

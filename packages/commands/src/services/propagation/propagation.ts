@@ -7,15 +7,20 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
-import { ANY_DATABASE, type ChangeFeed, Sink } from './change-feed.ts';
+import { ANY_DATABASE, type ChangeFeed, MESSAGE, Sink } from './change-feed.ts';
 import type { UndoLog } from './undo-log.ts';
 
 /** The number of different masks of sinks. */
-const MASKS = Sink.all + 1;
+const MASKS = (Sink.all | MESSAGE) + 1;
 
 /** A message is no change of the data, so only replicas get it. */
 export function sinksOf({ flags }: Command): number {
   return (flags & CommandFlag.pubsub) !== 0 ? Sink.replicas : Sink.all;
+}
+
+/** The mark of a command that is meant for these sinks, whichever sinks a script has chosen. */
+function markOf(sinks: number): number {
+  return sinks === Sink.replicas ? MESSAGE : 0;
 }
 
 /** A unit is what replicas and the file take as a whole: one command of a client, with all that runs inside it. */
@@ -40,18 +45,18 @@ export class Propagation {
   /** A command has changed something. `isLast`: {@link end} follows at once. */
   add(database: number, command: Arguments, isLast: boolean, sinks: number = Sink.all): void {
     this.unitSinks |= sinks;
-    this.#addToUnit(sinks & this.sinks, database, command, isLast);
+    this.#addToUnit((sinks & this.sinks) | markOf(sinks), database, command, isLast);
   }
 
   /** Like {@link add}, for the last command before {@link addNote}. */
   addBeforeNote(database: number, command: Arguments, sinks: number): void {
-    if (!this.#undo.isOpen) this.#feed.frameUnit(sinks & this.sinks);
+    if (!this.#undo.isOpen && markOf(sinks) === 0) this.#feed.frameUnit(sinks & this.sinks);
     this.add(database, command, false, sinks);
   }
 
   /** Adds a command that describes the unit, also if a script has chosen fewer sinks. {@link end} follows at once. */
   addNote(sinks: number, command: Arguments): void {
-    this.#addToUnit(sinks, ANY_DATABASE, command, true);
+    this.#addToUnit(sinks | markOf(sinks), ANY_DATABASE, command, true);
   }
 
   /** A key is deleted without a command that names it. `isAlone`: outside of every unit. */
