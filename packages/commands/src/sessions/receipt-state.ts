@@ -26,9 +26,13 @@ export class ReceiptState {
   /** The unacknowledged replies that have no receipt in the append-only file. */
   readonly replies: NumberedBytes = new NumberedBytes();
   /** The numbers of those replies that need a receipt before a later write gets one. */
-  wanted: number[] = [];
-  /** How many of those the replicas have got with a published message. */
-  sentCount = 0;
+  readonly wanted: Set<number> = new Set();
+  /** Those of them that the replicas have not got with a published message. */
+  unsent: number[] = [];
+  /** By the number of a script or an EXEC: the earlier commands of its client. Their replies are wanted if its own reply is. */
+  readonly predecessors: Map<number, number[]> = new Map();
+  /** The last script or EXEC that the proxy has announced. */
+  announced = 0;
   /** The error that has made the node discard the open transaction; null if there was none. */
   abortCause: string | null = null;
   /** What a transaction has answered before its script was paused. Null if that is too much. */

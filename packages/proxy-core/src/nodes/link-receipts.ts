@@ -40,6 +40,13 @@ function isUnit(request: RoutedRequest): boolean {
   return command === null ? isTransaction(request) : (command.flags & CommandFlag.script) !== 0;
 }
 
+/** A script or a transaction that may write. If it has only read, the node replicates its reply only on request. */
+interface SentUnit {
+  readonly number: number;
+  /** A script that follows a refused MULTI runs by itself, so its reply has the number before that of EXEC. */
+  readonly isWrapped: boolean;
+}
+
 export class LinkReceipts {
   /** Names the receipts of the commands in flight. Null if there are none. */
   ticket: string | null = null;
@@ -56,6 +63,8 @@ export class LinkReceipts {
   /** The replies up to this number are acknowledged at once. Their notes may have long replies to earlier commands. */
   #urgentUpTo = 0;
   #owesName = false;
+  /** For each client: its last request in flight that may write, if that is a script or a transaction. */
+  readonly #lastUnits = new Map<object, SentUnit>();
   readonly #proxy: object;
 
   /** All links of one proxy get the same `proxy`. */
@@ -88,6 +97,7 @@ export class LinkReceipts {
     this.#acknowledged = 0;
     this.#recalled = 0;
     this.#urgentUpTo = 0;
+    this.#lastUnits.clear();
     this.#owesName = this.ticket !== null;
     if (this.ticket !== null && !PROXY_NAMES.has(this.#proxy))
       PROXY_NAMES.set(this.#proxy, this.ticket);
@@ -110,6 +120,8 @@ export class LinkReceipts {
     this.#sent += count;
     pending.linkNumber = this.#sent;
     if (this.ticket === null) return null;
+    const mayOnlyRead = count > 1 || ((pending.command?.flags ?? 0) & CommandFlag.script) !== 0;
+    const unit = pending.isRead ? undefined : this.#replaceUnit(pending, count, mayOnlyRead);
     if (this.#owesName) {
       this.#owesName = false;
       // Nothing is in flight before the first request, so it wants no receipts. A node of 0.7.0 ignores the last two words.
@@ -117,13 +129,28 @@ export class LinkReceipts {
     }
     if (pending.isRead) return this.urgentAcknowledgement();
     const earlier = pending.previousInLane;
-    if (this.#answered === this.#acknowledged && !earlier?.isRead) return null;
+    if (this.#answered === this.#acknowledged && !earlier?.isRead && !unit) return null;
     const words = this.#acknowledge();
+    // A node of 0.7.0 ignores a number that the link has not reached.
+    if (mayOnlyRead && (unit || earlier?.isRead)) words.push(String(this.#sent));
     // The client's reads cannot run again after this write, so they need receipts too.
     for (let read = earlier; read?.isRead; read = read.previousInLane) {
       words.push(String(read.linkNumber));
     }
+    // Nor can a script or a transaction that has only read: it might write the next time.
+    if (unit?.isWrapped) words.push(String(unit.number - 1));
+    if (unit) words.push(String(unit.number));
     return encodeCommand(words);
+  }
+
+  /** Returns the client's last unit in flight, which this request follows. */
+  #replaceUnit(request: PendingRequest, count: number, mayOnlyRead: boolean): SentUnit | undefined {
+    const units = this.#lastUnits;
+    const { client, linkNumber: number, replyCount } = request;
+    const unit = units.size === 0 ? undefined : units.get(client);
+    if (mayOnlyRead) units.set(client, { number, isWrapped: count > replyCount });
+    else if (unit) units.delete(client);
+    return unit;
   }
 
   /** The ACK that cannot wait for the next write, or null. To be called after the replies that have arrived together. */
@@ -155,6 +182,9 @@ export class LinkReceipts {
   /** A request has its whole reply, which has this many bytes. */
   answered(request: RoutedRequest, size: number): void {
     this.#answered = (request as PendingRequest).linkNumber;
+    const units = this.#lastUnits;
+    if (units.size > 0 && units.get(request.client)?.number === this.#answered)
+      units.delete(request.client);
     this.#receivedBytes += size;
     if (this.#receivedBytes <= UNACKNOWLEDGED_BYTES_MAX) return;
     this.#receivedBytes = 0;

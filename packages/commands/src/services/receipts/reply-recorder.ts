@@ -2,6 +2,9 @@
 //
 // A command that has changed nothing can run again, unless a later write of its client has run. So its reply only waits on the session,
 // and joins the link's next note if it is wanted: the reply to a write always is, and that to a read if the proxy asks for it.
+//
+// Only this node sees whether a script or a transaction is a read. So the proxy announces such a request, with the earlier commands of its
+// client. Those are wanted if the request has an effect, or if the proxy asks for its reply in turn.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { concatBytes, latin1Bytes } from '@slotmesh/resp/internal';
@@ -27,6 +30,10 @@ const IN_DOUBT = latin1Bytes(
 );
 const QUEUED = latin1Bytes('+QUEUED\r\n');
 const MAY_WRITE = CommandFlag.write | CommandFlag.mayReplicate | CommandFlag.exec;
+const UNIT = CommandFlag.script | CommandFlag.exec;
+/** Beyond these numbers of announced requests of a link, and of commands before one of them, a reply is wanted at once. */
+const ANNOUNCED_MAX = 16_384;
+const PREDECESSORS_MAX = 64;
 
 export interface RecorderParts {
   readonly propagation: Propagation;
@@ -74,11 +81,14 @@ export class ReplyRecorder {
     const mayWrite = (flags & MAY_WRITE) !== 0;
     const sinks = mayWrite ? propagation.unitSinks : 0;
     const isWrite = (sinks & Sink.file) !== 0;
+    // A proxy of 0.7.0 gives no name, and never asks for the reply of a script or a transaction that may write.
+    const isRead = !mayWrite || (sinks === 0 && (flags & UNIT) !== 0 && state.share !== null);
     if (sinks !== 0) state.hasEffects = true;
+    if (!isRead) this.#wantPredecessors(state);
     if (!isWrite) {
       const isKept =
         this.#hasRoom(state, size) && this.#readReply(session, state, size, this.#keep);
-      if (isKept && mayWrite) state.wanted.push(state.number);
+      if (isKept && !isRead) this.#want(state, state.number);
       else if (sinks !== 0) state.lostUpTo = state.number;
     }
     if (isWrite) this.#noteWrite(session, state, flags, size);
@@ -96,7 +106,7 @@ export class ReplyRecorder {
     if (!this.#hasRoom(state, bytes.length)) return;
     this.#state = state;
     this.#keep(bytes, 0, bytes.length);
-    if ((flags & MAY_WRITE) !== 0) state.wanted.push(state.number);
+    if ((flags & MAY_WRITE) !== 0) this.#want(state, state.number);
   }
 
   #setAside({ reply }: Session, state: ReceiptState, size: number): void {
@@ -146,10 +156,12 @@ export class ReplyRecorder {
 
   #noteWrite(session: Session, state: ReceiptState, flags: number, size: number): void {
     // A copy that restarts has lost the notes of messages, so their replies are repeated here.
-    this.#beginNote(NoteKind.write, state, 0, 0);
+    this.#beginNote(NoteKind.write, state, 0, state.wanted);
     if (!this.#readReply(session, state, size, this.#addOwn)) this.#addDoubt(flags);
-    if (state.wanted.length > 0) state.wanted = [];
-    state.sentCount = 0;
+    if (state.wanted.size > 0) {
+      state.wanted.clear();
+      state.unsent = [];
+    }
     this.#send(Sink.file | Sink.replicas);
   }
 
@@ -164,23 +176,23 @@ export class ReplyRecorder {
 
   #noteMessage(state: ReceiptState): void {
     const offset = this.#parts.replication?.offset ?? 0;
-    this.#beginNote(NoteKind.message, state, offset, state.sentCount);
-    state.sentCount = state.wanted.length;
+    this.#beginNote(NoteKind.message, state, offset, state.unsent);
+    state.unsent = [];
     this.#send(Sink.replicas);
   }
 
-  /** Writes the head of a note, and the wanted replies from index `from` on. */
-  #beginNote(kind: number, state: ReceiptState, offset: number, from: number): void {
-    const { id, number, acknowledged, lostUpTo, replies, wanted } = state;
+  /** Writes the head of a note, and the replies to these commands. */
+  #beginNote(kind: number, state: ReceiptState, offset: number, numbers: Iterable<number>): void {
+    const { id, number, acknowledged, lostUpTo, replies } = state;
     const note = this.#note.begin(kind, id).number(number);
     note
       .number(number - acknowledged)
       .number(lostUpTo)
       .number(offset);
-    for (let k = from; k < wanted.length; k++) {
-      const i = replies.indexOf(wanted[k]);
-      if (i >= 0)
-        note.reply(number - wanted[k], replies.bytes, replies.startAt(i), replies.endAt(i));
+    if (state.wanted.size === 0) return;
+    for (const one of numbers) {
+      const i = replies.indexOf(one);
+      if (i >= 0) note.reply(number - one, replies.bytes, replies.startAt(i), replies.endAt(i));
     }
   }
 
@@ -193,17 +205,21 @@ export class ReplyRecorder {
 
   /** The proxy has the replies up to this number. */
   acknowledge(state: ReceiptState, number: number): void {
-    const { replies, wanted } = state;
+    const { replies, wanted, predecessors, acknowledged: before } = state;
     state.acknowledged = Math.max(state.acknowledged, Math.min(number, state.number));
     this.usedBytes -= replies.usedBytes;
     replies.dropUpTo(state.acknowledged);
     this.usedBytes += replies.usedBytes;
     const noted = this.#table.links.get(state.id)?.notes.usedBytesAfter(state.acknowledged) ?? 0;
     this.#backpressure.count(state, noted + replies.usedBytes);
-    if (wanted.length === 0) return;
-    const isOpen = (one: number): boolean => one > state.acknowledged;
-    state.sentCount = wanted.slice(0, state.sentCount).filter(isOpen).length;
-    state.wanted = wanted.filter(isOpen);
+    const { acknowledged } = state;
+    if (acknowledged === before || wanted.size + predecessors.size === 0) return;
+    for (const one of predecessors.keys()) {
+      if (one > acknowledged) break;
+      predecessors.delete(one);
+    }
+    for (const one of wanted) if (one <= acknowledged) wanted.delete(one);
+    state.unsent = state.unsent.filter((one) => one > acknowledged);
   }
 
   /** Frees the replies of a link that has ended. That is no acknowledgement: the proxy may lack them, and still needs its receipts. */
@@ -212,11 +228,40 @@ export class ReplyRecorder {
     state.replies.dropUpTo(state.number);
   }
 
-  /** A write follows this read in the order of one client. */
+  /**
+   * Takes a number of an ACK: a write follows that command in the order of one client. A number that the link has not reached announces a
+   * script or a transaction in place of that write. Then the numbers after it are its predecessors.
+   */
   want(state: ReceiptState, number: number): void {
-    // The second test bounds the list against a peer that repeats a number.
-    const { replies, wanted } = state;
-    if (replies.indexOf(number) >= 0 && wanted.length < 2 * replies.length) wanted.push(number);
+    const { replies, predecessors, announced } = state;
+    if (number > state.number) {
+      if (state.share !== null) state.announced = number;
+      return;
+    }
+    if (replies.indexOf(number) < 0 && !predecessors.has(number)) return;
+    const earlier = predecessors.get(announced) ?? [];
+    const hasRoom = predecessors.size < ANNOUNCED_MAX && earlier.length < PREDECESSORS_MAX;
+    if (announced > state.number && hasRoom) predecessors.set(announced, [...earlier, number]);
+    else this.#want(state, number);
+  }
+
+  /** The present command may be a part of the announced request: a node that has refused MULTI runs the commands one by one. */
+  #wantPredecessors(state: ReceiptState): void {
+    if (state.announced >= state.number && state.predecessors.has(state.announced))
+      this.#want(state, state.announced);
+  }
+
+  /** Wants the reply to a command, if that is kept, and the replies to all its predecessors. */
+  #want(state: ReceiptState, number: number): void {
+    const { replies, predecessors, wanted } = state;
+    const numbers = [number];
+    for (const one of numbers) {
+      numbers.push(...(predecessors.get(one) ?? []));
+      predecessors.delete(one);
+      if (wanted.has(one) || replies.indexOf(one) < 0) continue;
+      wanted.add(one);
+      state.unsent.push(one);
+    }
   }
 }
 
