@@ -2,6 +2,7 @@
 // backup that still has its keys. The tool only names that backup: clients may have deleted the keys, and only the operator can know.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { TextSet } from '@slotmesh/machine/internal';
 import { RdbError } from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
 import type { ClusterTask } from '@slotmesh/slot-migration';
@@ -92,9 +93,9 @@ function* isLost(
 function* missingSample(
   { nodes, send }: LossSearch,
   { folder, file, slots }: SavedShard,
-): ClusterTask<Set<string>> {
+): ClusterTask<TextSet> {
   const nowMs = Math.max(...ownersOf(nodes).map(timeMsOf));
-  const sample = new Set<string>();
+  const sample = new TextSet();
   for (const batch of expectedKeys(folder.read(file), slots)) {
     const lasting = batch.filter(({ goneAtMs }) => goneAtMs > nowMs);
     for (const key of yield* absentKeys(send, lasting)) sample.add(idOf(key));

@@ -2,6 +2,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { expect, it } from 'vitest';
+import { mapWorkOf } from '../../../../scripts/testing/map-work.ts';
 import { range, until } from '../automation/joined.ts';
 import { Folder } from './folder.ts';
 import { Killed, Site } from './site.ts';
@@ -88,4 +89,14 @@ it('is not kept from the newest backup by a damaged older one', () => {
   lose();
   restore();
   expectAll();
+});
+
+it('samples long keys without comparing all pairs', () => {
+  const { site, keys, backUp, restore, lose } = scene();
+  for (const i of range(5)) site.ask('SET', `{${keys[0]}}${'q'.repeat(17_000)}${i}`, '1');
+  backUp();
+  lose();
+  backUp();
+  const work = mapWorkOf(() => expect(() => restore()).toThrow(/with backup-1 in place/));
+  expect(work.slowSearches).toBe(0);
 });

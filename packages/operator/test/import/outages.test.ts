@@ -1,6 +1,7 @@
 // An import outlasts short outages, and addresses that lead to another server for a while.
 
 import { describe, expect, it } from 'vitest';
+import { mapWorkOf } from '../../../../scripts/testing/map-work.ts';
 import { Stopped } from '../../src/import/errors.ts';
 import { Channel, ClusterSurvey } from '../../src/import/servers.ts';
 import { Source } from '../../src/import/source/source.ts';
@@ -239,4 +240,12 @@ it('leaves no connection open, at whatever command it is stopped, or the process
     if (wires.some(({ isOpen }) => isOpen)) leaks.push(stopAt);
   }
   expect([leaks, site.call(TARGET, 'GET', 'key')]).toEqual([[], 'value']);
+});
+
+it('verifies long keys without comparing all pairs', () => {
+  const site = threeClusters();
+  const keys = [1, 2, 3].map((i) => `${'q'.repeat(17_000)}${i}`);
+  for (const key of keys) site.call(SOURCE, 'SET', key, '1');
+  expect(mapWorkOf(() => runImport(new ToolProcess(site))).slowSearches).toBe(0);
+  expect(site.call(TARGET, 'DBSIZE')).toBe(4);
 });

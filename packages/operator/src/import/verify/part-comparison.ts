@@ -2,6 +2,7 @@
 //
 // The cluster's copy tells the size of a value before the source is asked for it.
 
+import type { TextSet } from '@slotmesh/machine/internal';
 import { latin1 } from '@slotmesh/resp';
 import { latin1Bytes, textOf } from '@slotmesh/resp/internal';
 import type { Command } from '@slotmesh/slot-migration/internal';
@@ -32,11 +33,11 @@ export const KEY_BYTES = 128;
 /** What the comparisons of all parts share. Keys are named as by `idOf`. */
 export interface Findings {
   /** The stream has named them since their last comparison began. */
-  readonly named: Set<string>;
+  readonly named: TextSet;
   /** They changed while they were read. */
-  readonly unsure: Set<string>;
+  readonly unsure: TextSet;
   /** Large values whose present content has not been compared. */
-  readonly uncompared: Set<string>;
+  readonly uncompared: TextSet;
   /** A large value that changes is compared again only if that has taken at most this long. */
   valueMsMax: number;
 }

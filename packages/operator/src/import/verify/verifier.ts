@@ -4,6 +4,7 @@
 // name meanwhile. Named keys are compared again, in rounds that get shorter. The last round follows the fence, so writes stop only for it.
 
 import { keySlot } from '@slotmesh/crc16-slots';
+import { TextSet } from '@slotmesh/machine/internal';
 import type { Reply } from '@slotmesh/resp';
 import { infoOf, textOf } from '@slotmesh/resp/internal';
 import { databasesOf } from '@slotmesh/slot-migration/internal';
@@ -57,9 +58,9 @@ export class Verifier {
     this.#parts = parts;
     this.#cluster = { channel: target.channel, owners: shards, greeting: TARGET_GREETING };
     this.#findings = {
-      named: new Set(),
-      unsure: new Set(),
-      uncompared: new Set(),
+      named: new TextSet(),
+      unsure: new TextSet(),
+      uncompared: new TextSet(),
       valueMsMax: roundMsMax / 4,
     };
     this.#namings = followers.map(() => 0);
