@@ -7,6 +7,7 @@ import type { HostTime } from '@slotmesh/proxy-core';
 import { CommandDecoder } from '@slotmesh/resp';
 import { SlotTable } from '@slotmesh/router';
 import { afterEach, expect, it } from 'vitest';
+import type { KeptLink } from '../../../packages/proxy-core/src/nodes/idle-links.ts';
 import { keyOf } from '../../../packages/proxy-core/src/pubsub/subscription.ts';
 import { Subscriptions } from '../../../packages/proxy-core/src/pubsub/subscriptions.ts';
 import { ClientMemory } from '../../../packages/proxy-core/src/runtime/client-memory.ts';
@@ -116,6 +117,7 @@ it('begins on the new node before it ends on the old one', async () => {
         time,
         network: NODE_HOST.network,
         refresh: () => undefined,
+        idleLinks: { take: () => null, keep: (link: KeptLink) => link.retire() },
       },
     },
     push: (bytes: Uint8Array, start: number, end: number) =>

@@ -73,7 +73,7 @@ export class BlockedCommands {
   close(): void {
     this.#mayBlock = false;
     this.#splitPop?.interrupt();
-    for (const caller of this.#callers) caller.release(false);
+    for (const caller of this.#callers) caller.release('unknown');
   }
 
   /** Executes BLPOP or BRPOP with keys in several slots. */
@@ -121,7 +121,7 @@ export class BlockedCommands {
       this.#callers.add(caller);
       reply = yield* caller.sendBatch(batch);
       this.#callers.delete(caller);
-      caller.release(true);
+      caller.release('clean');
     }
     return answerOrLeave(client, reply);
   }

@@ -6,6 +6,7 @@ import { latin1 } from '@slotmesh/resp';
 import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
 import { KeyTraffic } from '../keys/key-traffic.ts';
 import { MODE_QUESTION } from '../protocol/mode-question.ts';
+import { ROOM_QUESTION } from '../protocol/room-question.ts';
 import type { HostTime } from '../runtime/host.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { Histogram } from './histogram.ts';
@@ -69,7 +70,7 @@ export class Metrics {
     let lastCommand: Command | null | undefined;
     let lastLatency = latency;
     const measure: ReplyObserver['succeeded'] = (nowMs, request, replyBytes) => {
-      if (request.bytes === MODE_QUESTION) return;
+      if (request.bytes === MODE_QUESTION || request.bytes === ROOM_QUESTION) return;
       this.keys.replied(request, replyBytes);
       const durationMs = nowMs - request.sinceMs;
       latency.add(durationMs);

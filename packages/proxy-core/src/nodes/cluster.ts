@@ -27,9 +27,11 @@ import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { Accesses, OWN_ACCESS } from './accesses.ts';
 import { AskError, askNode } from './ask-node.ts';
 import { settleBrokenLink } from './broken-links.ts';
+import { callBatch } from './call-slot.ts';
 import { type Caller, SharedCaller } from './caller.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { Departures } from './departures.ts';
+import { IdleLinks } from './idle-links.ts';
 import type { LinkHost } from './link-host.ts';
 import { encodeOpen } from './link-receipts.ts';
 import { LostPrimaries } from './lost-primaries.ts';
@@ -90,6 +92,7 @@ export class Cluster implements LinkHost {
   readonly metrics: Metrics;
   readonly primaries: Primaries = new Primaries(this);
   readonly accesses: Accesses;
+  readonly idleLinks: IdleLinks = new IdleLinks(this);
   readonly sentScripts: SentScripts = new SentScripts();
   readonly openReceipts: Uint8Array;
   readonly health: NodeHealth;
@@ -220,6 +223,7 @@ export class Cluster implements LinkHost {
     this.#isStopped = true;
     this.#checks?.cancel();
     this.#slots.stop();
+    this.idleLinks.stop();
     for (const access of this.accesses.all) access.close();
     this.#lostPrimaries.stop();
     this.router.wake(this.time.monotonicMs() + PAST_ALL_RETRIES_MS);
@@ -278,6 +282,14 @@ export class Cluster implements LinkHost {
     return slots.length > 0 ? slots : [0];
   }
 
+  /** Sends an encoded command that changes nothing, with the proxy's rights. Null if the node owns no slot, or the proxy has stopped. */
+  *readAtPrimary(node: ClusterNode, bytes: Uint8Array): Task<Uint8Array | null> {
+    const slot = this.lowestSlots().find((one) => this.table.shardOf(one)?.primary === node);
+    if (slot === undefined || this.#isStopped) return null;
+    const batch = { slot, bytes, replyCount: 1, isRead: true, needsPrimary: true };
+    return yield* callBatch(this, batch, this.ownCaller);
+  }
+
   /** Numbers for the metrics. */
   get gauges(): Omit<Gauges, 'clients'> {
     const accesses = this.accesses.all;
@@ -285,7 +297,7 @@ export class Cluster implements LinkHost {
     return {
       sharedLinks: links.length,
       pinnedLinks: accesses.reduce((sum, { pool }) => sum + pool.takenCount, 0),
-      pooledLinks: accesses.reduce((sum, { pool }) => sum + pool.freeCount, 0),
+      pooledLinks: this.idleLinks.count,
       waitingCommands: links.reduce((sum, link) => sum + link.waiting, 0),
       primaries: [...this.table.shards].length,
     };
@@ -419,6 +431,7 @@ export class Cluster implements LinkHost {
     this.accesses.closeUnused(nowMs);
     this.#rechecked.clear();
     this.#checkLinks();
+    this.idleLinks.check(nowMs);
     const accesses = this.accesses.all;
     const hasClients = accesses.some(({ clientCount }) => clientCount > 0);
     // The write of a client that leaves at once has one attempt, so it must not go to a primary that was replaced long ago.
@@ -438,6 +451,7 @@ export class Cluster implements LinkHost {
     const present = new Set(this.table.nodes);
     const primaries = this.#presentOwners();
     const reads = this.#settings.reads !== 'primary';
+    this.idleLinks.keepOnly(primaries);
     for (const { links, pool } of this.accesses.all) {
       for (const link of links) {
         // A full synchronization replaces the scripts of a replica.

@@ -4,6 +4,7 @@ import type { ClusterNode, RequestRouter } from '@slotmesh/router';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { HostNetwork, HostTime } from '../runtime/host.ts';
 import type { Turn } from '../runtime/turn.ts';
+import type { IdleLinks } from './idle-links.ts';
 import type { NodeHealth } from './node-health.ts';
 import type { BrokenLink } from './request-link.ts';
 import type { SentScripts } from './sent-scripts.ts';
@@ -19,6 +20,7 @@ export interface LinkHost {
   /** The command that asks a node for receipts. */
   readonly openReceipts: Uint8Array;
   readonly health: NodeHealth;
+  readonly idleLinks: IdleLinks;
   /** A link has ended with unanswered requests. */
   readonly linkBroke: (link: BrokenLink) => void;
   /** The slot table may be wrong. */

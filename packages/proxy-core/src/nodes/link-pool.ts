@@ -6,18 +6,15 @@ import type { LinkHost } from './link-host.ts';
 import { NodeLink } from './node-link.ts';
 import { SILENCE_MS } from './silence-limits.ts';
 
-/** Free connections that are kept for each node. */
-const FREE_MAX = 16;
-/** A connection that was not used for this time is closed. */
-const FREE_TIMEOUT_MS = 60_000;
+/** What a client leaves on a connection: nothing, watched keys, or a state that only closing the connection ends. */
+export type LeftState = 'clean' | 'watching' | 'unknown';
 
-/** The free connections for one protocol. */
+/** The connections for one protocol, login and database. `idle-links.ts` has those that are not in use. */
 export class LinkPool {
   /** Connections in use, and since when their node is known to be no primary. Null if it is one. */
   readonly #taken: Map<NodeLink, number | null> = new Map();
   readonly #host: LinkHost;
   readonly #source: GreetingSource;
-  readonly #free: Map<ClusterNode, NodeLink[]> = new Map();
 
   constructor(host: LinkHost, source: GreetingSource) {
     this.#host = host;
@@ -26,10 +23,6 @@ export class LinkPool {
 
   get takenCount(): number {
     return this.#taken.size;
-  }
-
-  get freeCount(): number {
-    return [...this.#free.values()].reduce((sum, links) => sum + links.length, 0);
   }
 
   /** The connections on which a command blocks. */
@@ -43,28 +36,27 @@ export class LinkPool {
   }
 
   take(node: ClusterNode): NodeLink {
-    const free = this.#free.get(node) ?? [];
-    let link = free.pop();
-    while (link?.isOpen === false) link = free.pop();
-    link ??= new NodeLink(this.#host, node, this.#source.greeting, null);
+    const link =
+      this.#host.idleLinks.take<NodeLink>(node, this) ??
+      new NodeLink(this.#host, node, this.#source.greeting, null);
     this.#taken.set(link, null);
     return link;
   }
 
-  /** Takes a connection back. `isClean`: it has no state that the next client could notice. */
-  giveBack(link: NodeLink, isClean: boolean): void {
+  giveBack(link: NodeLink, state: LeftState): void {
     this.#taken.delete(link);
-    const free = this.#free.get(link.node) ?? [];
-    if (!isClean || free.length >= FREE_MAX) link.retire();
-    else {
-      free.push(link);
-      this.#free.set(link.node, free);
+    // The client may have left while its WATCH was in flight.
+    if (state === 'unknown' || (state === 'watching' && link.isWaiting)) {
+      link.retire();
+      return;
     }
+    if (state === 'watching') link.unwatch();
+    this.#host.idleLinks.keep(link, this);
   }
 
   /**
-   * Closes free connections to nodes that are not in `primaries`, and those that were not used for long. Also ends commands that wait
-   * for a node which is silent and was replaced. `isEmptyPrimary` finds the nodes that may be importing their first slot.
+   * Ends commands that wait for a node which is silent and is not in `primaries`. `isEmptyPrimary` finds the nodes that may be importing
+   * their first slot.
    */
   check(
     primaries: ReadonlySet<ClusterNode>,
@@ -87,20 +79,11 @@ export class LinkPool {
       if ((isStuck || (!isPrimary && isGone)) && link.waiting > 0) link.close();
       else if (link.hasStalled(nowMs) && !link.isBlocked) link.nudge();
     }
-    for (const [node, links] of this.#free) {
-      const kept = links.filter((link) => {
-        const isKept = primaries.has(node) && nowMs - link.activeMs < FREE_TIMEOUT_MS;
-        if (!isKept) link.retire();
-        return isKept && link.isOpen;
-      });
-      if (kept.length > 0) this.#free.set(node, kept);
-      else this.#free.delete(node);
-    }
   }
 
   /** Closes all connections, also those in use. */
   close(): void {
     for (const link of [...this.#taken.keys()]) link.close();
-    this.check(new Set(), 0);
+    this.#host.idleLinks.closeGroup(this);
   }
 }

@@ -24,6 +24,8 @@ import type { RequestQueue } from './request-queue.ts';
 
 /** The MULTI that a link writes before a script. */
 export const MULTI: Uint8Array = encodeCommand(['MULTI']);
+/** The UNWATCH that a link writes before it serves another client. */
+export const UNWATCH: Uint8Array = encodeCommand(['UNWATCH']);
 const MINUS = 0x2d;
 const GREATER = 0x3e;
 /** The length of `*1\r\n`, which comes before the reply of a script in that of EXEC. */
@@ -42,6 +44,8 @@ interface LinkRepliesParts {
   /** Gets the reply to OPEN. */
   readonly onOpened: (bytes: Uint8Array, start: number, end: number) => void;
   readonly onProtocolError: () => void;
+  /** The node has refused {@link UNWATCH}. */
+  readonly onStillWatching: () => void;
 }
 
 export class LinkReplies {
@@ -97,6 +101,7 @@ export class LinkReplies {
       this.isInScript = first === MULTI;
       if (this.isInScript) this.#batch.add(bytes, start, end, 3);
       else if (first === this.#host.openReceipts) this.#parts.onOpened(bytes, start, end);
+      else if (bytes[start] === MINUS && first === UNWATCH) this.#parts.onStillWatching();
       else if (bytes[start] === MINUS) this.#scripts.doubt();
     } else if (this.isInScript) {
       this.#readScript(nowMs, first, bytes, start, end);

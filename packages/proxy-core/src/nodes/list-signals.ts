@@ -50,7 +50,7 @@ export class ListSignals {
   }
 
   close(): void {
-    for (const caller of this.#callers) caller.release(false);
+    for (const caller of this.#callers) caller.release('unknown');
   }
 
   *#signal(key: Uint8Array, queue: Set<Wake>): Task<void> {
@@ -80,7 +80,7 @@ export class ListSignals {
       blocking: { encodeAgain: () => bytes },
     });
     this.#callers.delete(caller);
-    caller.release(true);
+    caller.release('clean');
     return reply;
   }
 }

@@ -20,7 +20,7 @@ import { BlockPool, Output } from '../runtime/output.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
 import { END_RECEIPTS, LinkReceipts } from './link-receipts.ts';
-import { LinkReplies, MULTI } from './link-replies.ts';
+import { LinkReplies, MULTI, UNWATCH } from './link-replies.ts';
 import { LinkScripts, runsScript } from './link-scripts.ts';
 import type { LostRequest, RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
@@ -114,6 +114,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       onOpened: (bytes, start, end) => this.#opened(bytes, start, end),
       // The node is about to close the connection.
       onProtocolError: () => this.#isSide && this.close(),
+      onStillWatching: () => this.retire(),
     });
     this.#greetingsMissing = greeting.replyCount + (this.#isSide ? 1 : 0);
     this.#connection = host.network.connect(node, this);
@@ -128,6 +129,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** Number of requests without a reply. */
   get waiting(): number {
     return this.#requests.length + this.#held.length;
+  }
+
+  get isWaiting(): boolean {
+    return this.waiting > 0;
   }
 
   /** Whether the node owes a reply, and has been silent for a while. */
@@ -172,6 +177,13 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   recall(): void {
     const recall = this.#receipts.recall();
     if (recall !== null) this.#output.append(recall, 0, recall.length);
+  }
+
+  /** Only for a link that is not waiting. It waits until the node has forgotten its watched keys, and closes if the node refuses that. */
+  unwatch(): void {
+    this.activeMs = this.#host.time.monotonicMs();
+    if (this.#state === 'flowing') this.#add(UNWATCH);
+    else this.retire();
   }
 
   /** See `RouterEffects.send`. */

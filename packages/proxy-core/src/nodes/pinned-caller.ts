@@ -4,7 +4,7 @@ import type { ClusterNode, RequestBatch, RoutedRequest } from '@slotmesh/router'
 import { type Task, waitFor } from '../runtime/task.ts';
 import { Caller } from './caller.ts';
 import type { LinkHost } from './link-host.ts';
-import type { LinkPool } from './link-pool.ts';
+import type { LeftState, LinkPool } from './link-pool.ts';
 import type { NodeLink } from './node-link.ts';
 import { NO_LINK, type RequestLink } from './request-link.ts';
 
@@ -58,7 +58,7 @@ export class PinnedCaller extends Caller {
     const isSame = link?.node === node && link.isOpen;
     if (isSame && (lostReply === null || this.attemptsLeft-- > 0)) return link;
     if (lostReply !== null) return { send: (request) => this.#lose(request, lostReply) };
-    this.#giveBack(true);
+    this.#giveBack('clean');
     this.#link = this.#pool.take(node);
     return this.#link;
   }
@@ -86,19 +86,19 @@ export class PinnedCaller extends Caller {
 
   /** Closes the connection. The caller goes on, and gets another one if it may. */
   disconnect(): void {
-    this.#giveBack(false);
+    this.#giveBack('unknown');
   }
 
-  /** Gives the connection back. `isClean`: the node holds no state for this caller, and has answered everything. */
-  release(isClean: boolean): void {
+  /** Gives the connection back. */
+  release(state: LeftState): void {
     const wasInterrupted = this.#isReleased;
     this.#isReleased = true;
-    this.#giveBack(isClean && !wasInterrupted);
+    this.#giveBack(wasInterrupted ? 'unknown' : state);
   }
 
-  #giveBack(isClean: boolean): void {
+  #giveBack(state: LeftState): void {
     const link = this.#link;
     this.#link = null;
-    if (link !== null) this.#pool.giveBack(link, isClean);
+    if (link !== null) this.#pool.giveBack(link, state);
   }
 }

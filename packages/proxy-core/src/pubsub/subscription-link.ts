@@ -69,8 +69,18 @@ interface Request {
   readonly finish: (error: string | null) => void;
 }
 
+/** The listener of a connection without a client. */
+const NO_LISTENER: SubscriptionListener = {
+  onMessage: () => undefined,
+  onNumbered: () => undefined,
+  onGap: () => undefined,
+  onEnded: () => undefined,
+  onClosed: () => undefined,
+};
+
 export class SubscriptionLink implements ConnectionHandler {
   node: ClusterNode;
+  readonly greeting: Greeting;
   /** The keys of the subscriptions for which the node sends messages. */
   readonly subscriptions: Set<string> = new Set();
   isOpen = true;
@@ -87,7 +97,9 @@ export class SubscriptionLink implements ConnectionHandler {
   /** Which messages of channels and patterns reach the client: published ones, and keyspace events. */
   passesMessages = false;
   passesEvents = false;
-  readonly #listener: SubscriptionListener;
+  #listener: SubscriptionListener;
+  /** False after a refusal, a resumption or a move of a slot. The node may then have state that {@link subscriptions} does not show. */
+  #isPlain = true;
   readonly #time: HostTime;
   readonly #connection: Connection;
   readonly #replies: RawReplies = new RawReplies();
@@ -114,6 +126,7 @@ export class SubscriptionLink implements ConnectionHandler {
     listener: SubscriptionListener,
   ) {
     this.node = node;
+    this.greeting = greeting;
     this.#greetingsMissing = greeting.replyCount;
     this.#protocol = protocol;
     this.#listener = listener;
@@ -141,8 +154,23 @@ export class SubscriptionLink implements ConnectionHandler {
     return false;
   }
 
+  /** Whether the node has confirmed the end of all subscriptions, and has no other state of the client. */
+  get isClean(): boolean {
+    return this.isOpen && this.#isPlain && !this.isWaiting && this.subscriptions.size === 0;
+  }
+
+  /** Gives a connection that {@link isClean} to another client, or to none. The next subscription gets a position of its own. */
+  passTo(listener: SubscriptionListener = NO_LISTENER): void {
+    this.#listener = listener;
+    this.position = null;
+    this.#departure = null;
+    this.passesMessages = false;
+    this.passesEvents = false;
+  }
+
   /** The first `count` subscriptions get their messages after `from`. Only for a connection that is not used yet. */
   resume(from: MessagePosition, count: number): void {
+    this.#isPlain = false;
     this.#use(askForNumbers(this.#protocol, from, count));
   }
 
@@ -162,6 +190,7 @@ export class SubscriptionLink implements ConnectionHandler {
 
   /** Like {@link subscribe}, for channels whose slot has come here with a move. `onArrived` is called when they have their missed messages. */
   *follow(keys: readonly string[], move: string, onArrived: () => void): Task<string | null> {
+    this.#isPlain = false;
     // The reply to this PING precedes the messages, and the PING after the subscription follows them.
     this.#send(askToFollow(move), null, () => {
       this.#onArrived = onArrived;
@@ -193,6 +222,7 @@ export class SubscriptionLink implements ConnectionHandler {
     const commands = concatBytes([encodeTexts(word, keys, KIND_LENGTH), PING]);
     return waitFor((resume) => {
       this.#send(commands, { word, key }, (error) => {
+        this.#isPlain &&= error === null;
         if (error !== null) onFailed(error);
         resume(error);
       });
@@ -293,8 +323,9 @@ export class SubscriptionLink implements ConnectionHandler {
     const [request] = this.#requests;
     if (request?.awaited?.word === word && request.awaited.key === key) request.awaited = null;
     // Subscriptions that the client has ended are not in `subscriptions` any more.
-    if (word === 'sunsubscribe' && this.subscriptions.delete(key))
-      this.#listener.onEnded(this, key, this.#departure);
+    if (word !== 'sunsubscribe' || !this.subscriptions.delete(key)) return;
+    this.#isPlain = false;
+    this.#listener.onEnded(this, key, this.#departure);
   }
 
   #pingAnswered(): void {
@@ -310,6 +341,10 @@ export class SubscriptionLink implements ConnectionHandler {
 
   onClosed(): void {
     this.onFinished();
+  }
+
+  retire(): void {
+    this.close();
   }
 
   /** Changes without a reply fail with `reason`. */

@@ -204,7 +204,7 @@ export class Subscriptions implements PrimariesWatcher {
       if (plan === null && cluster.obstacleOf(null)?.isLasting) return cluster.noNodeError;
       const error = plan === null ? cluster.noNodeError : yield* this.#settleDoubts(plan);
       if (error === null || !TEMPORARY.test(error)) {
-        if (error === null) this.#closeUnused();
+        if (error === null) this.#giveBackUnused();
         return error;
       }
       cluster.refresh();
@@ -345,7 +345,12 @@ export class Subscriptions implements PrimariesWatcher {
     if (link === undefined) {
       const { proxy, access } = this.#subscriber;
       const { cluster } = proxy;
-      link = new SubscriptionLink(cluster, node, access.greeting, access.protocol, this.#listener);
+      const { greeting, protocol } = access;
+      // Only a new connection can resume.
+      const mayReuse = this.#interruptions.isEmpty;
+      const idle = mayReuse ? cluster.idleLinks.take<SubscriptionLink>(node, greeting) : null;
+      idle?.passTo(this.#listener);
+      link = idle ?? new SubscriptionLink(cluster, node, greeting, protocol, this.#listener);
       this.#links.set(addressOf(node), link);
       this.#checks ??= repeat(cluster.time, CHECK_INTERVAL_MS, () => this.#check());
     }
@@ -354,8 +359,14 @@ export class Subscriptions implements PrimariesWatcher {
     return link;
   }
 
-  #closeUnused(): void {
-    for (const link of [...this.#links.values()]) if (link.subscriptions.size === 0) link.close();
+  #giveBackUnused(): void {
+    for (const [address, link] of [...this.#links]) {
+      if (link.isClean) {
+        this.#links.delete(address);
+        link.passTo();
+        this.#subscriber.proxy.cluster.idleLinks.keep(link, link.greeting);
+      } else if (link.subscriptions.size === 0) link.close();
+    }
   }
 
   #pass(bytes: Uint8Array, start: number, end: number): void {

@@ -6,6 +6,7 @@ import { latin1 } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { Cluster } from '../nodes/cluster.ts';
+import type { LeftState } from '../nodes/link-pool.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { PinnedCaller } from '../nodes/pinned-caller.ts';
 import { nullArray } from '../protocol/merge-replies.ts';
@@ -17,6 +18,7 @@ import type { Task } from '../runtime/task.ts';
 const MINUS = 0x2d;
 const PLUS = 0x2b;
 const COLON = 0x3a;
+const STAR = 0x2a;
 const EXISTS_DENIED = /^-.*(NOPERM|unknown command) .*'exists'/i;
 /** The heap for a watched key without its characters, and for a watch with its connection. */
 export const WATCHED_KEY_BYTES = 72;
@@ -118,8 +120,11 @@ export class Watch {
     // Also an attempt that is refused ends the watch.
     this.#caller.attemptsLeft = 1;
     const reply = yield* owner.through(this.#caller, this.#send(batch));
-    // The transaction of a client that has left may not have been written, so the node may still watch.
-    this.#end(!owner.isGone);
+    // Only an array with results proves that the node has seen EXEC. Other replies can come from the proxy itself.
+    const hasRun = reply[0] === STAR && reply[1] !== MINUS;
+    // The transaction of a client that has left may have been recalled, or may not have been written.
+    if (owner.isGone) this.#end('unknown');
+    else this.#end(hasRun ? 'clean' : 'watching');
     return reply;
   }
 
@@ -129,13 +134,13 @@ export class Watch {
     this.#caller.disconnect();
   }
 
-  /** Closes the connection, because the node would continue to watch. Does nothing after {@link exec}. */
+  /** Ends the watch without a transaction. Does nothing after {@link exec}. */
   release(): void {
-    this.#end(false);
+    this.#end('watching');
   }
 
-  #end(isClean: boolean): void {
-    this.#caller.release(isClean);
+  #end(state: LeftState): void {
+    this.#caller.release(state);
     this.#memory.release(this.#heldBytes);
     this.#heldBytes = 0;
   }
