@@ -39,8 +39,10 @@ const READONLY: Uint8Array = encodeCommand(['READONLY']);
 const HALF_CLOSED_MS_MAX = 1_000;
 /** How long the other requests wait for the writes of clients that have gone. */
 const HEAD_START_MS = 50;
-/** Longer requests and replies are passed on without a copy. */
-const COPIED_BYTES_MAX = 256 * 1024;
+/** Longer requests are passed on without a copy. */
+const COPIED_BYTES_MAX = 128 * 1024;
+/** A reply with more than this in earlier chunks is passed on in the parts in which it has arrived. */
+const JOINED_BYTES_MAX = 16 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
 const decoder = new TextDecoder();
 
@@ -64,7 +66,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   readonly #observer: ReplyObserver | null;
   readonly #connection: Connection;
   readonly #output: Output;
-  readonly #replies: RawReplies = new RawReplies(COPIED_BYTES_MAX);
+  readonly #replies: RawReplies = new RawReplies(JOINED_BYTES_MAX);
   readonly #requests: RequestQueue = new RequestQueue();
   readonly #reader: LinkReplies;
   readonly #greeting: Greeting;
@@ -281,20 +283,16 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   #write(entry: LinkEntry): void {
     const output = this.#output;
-    let endsInBlock = true;
     const rewritten = entry instanceof Uint8Array ? null : this.scripts.rewritten(entry);
     if (entry instanceof Uint8Array) output.append(entry, 0, entry.length);
     else if (rewritten !== null) output.append(rewritten, 0, rewritten.length);
     else if (entry.end - entry.start <= COPIED_BYTES_MAX) {
       output.append(entry.bytes, entry.start, entry.end);
-    } else {
-      output.appendLasting(entry.bytes.subarray(entry.start, entry.end));
-      endsInBlock = false;
-    }
+    } else output.appendLasting(entry.bytes.subarray(entry.start, entry.end));
     if (output.writes === this.#writes) this.#unwritten++;
     else {
       this.#writes = output.writes;
-      this.#unwritten = endsInBlock ? 1 : 0;
+      this.#unwritten = output.endsInBlock ? 1 : 0;
     }
     if (this.#owesExec) output.append(EXEC, 0, EXEC.length);
     this.#owesExec = entry === MULTI;

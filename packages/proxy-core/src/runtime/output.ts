@@ -1,7 +1,7 @@
 // Hot path: per command and per reply. The bytes for one connection are collected and written at the end of the turn.
 //
 // Bytes are copied into blocks that all connections share. A connection has a block only while there is something to write, so
-// idle clients need no memory for output.
+// idle clients need no memory for output. Bytes that would fill several blocks stay in one piece, because each block costs a write.
 //
 // The connection gets a limited amount at a time, and the rest waits here in full blocks. So a slow peer costs no block per write, and
 // each `onDrained` shows that it makes progress.
@@ -13,21 +13,23 @@ import type { Turn, TurnTask } from './turn.ts';
 const KEPT_BLOCKS = 64;
 /** Shorter strings are copied by a loop, because a view costs more. */
 const SHORT_BYTES = 48;
+/** Longer bytes get memory of their own in place of blocks. */
+const COPIED_BLOCKS_MAX = 2;
 /** The connection gets no more while it has this much unsent. */
 const PIECE_BYTES = 256 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /** Blocks of one size. */
 export class BlockPool {
-  readonly #blockBytes: number;
+  readonly blockBytes: number;
   readonly #free: Uint8Array[] = [];
 
   constructor(blockBytes: number) {
-    this.#blockBytes = blockBytes;
+    this.blockBytes = blockBytes;
   }
 
   take(): Uint8Array {
-    return this.#free.pop() ?? new Uint8Array(this.#blockBytes);
+    return this.#free.pop() ?? new Uint8Array(this.blockBytes);
   }
 
   giveBack(block: Uint8Array): void {
@@ -57,8 +59,17 @@ export class Output implements TurnTask {
     this.#connection = connection;
   }
 
+  /** Whether the bytes that were added last are still in a block, so that the connection has not got their end. */
+  get endsInBlock(): boolean {
+    return this.#block !== null;
+  }
+
   /** Adds a copy of `bytes[start, end)`. */
   append(bytes: Uint8Array, start: number, end: number): void {
+    if (end - start > COPIED_BLOCKS_MAX * this.#blocks.blockBytes) {
+      this.appendLasting(new Uint8Array(bytes.subarray(start, end)));
+      return;
+    }
     let block = this.#block;
     if (block === null) {
       block = this.#blocks.take();
@@ -81,8 +92,12 @@ export class Output implements TurnTask {
     this.#end = at + end - from;
   }
 
-  /** Adds bytes that never change, without a copy. */
+  /** Adds bytes that never change. Only short ones are copied, so that they share a write. */
   appendLasting(bytes: Uint8Array): void {
+    if (bytes.length < this.#blocks.blockBytes) {
+      this.append(bytes, 0, bytes.length);
+      return;
+    }
     this.#writeBlock();
     if (this.#connection.isWritable === false) return;
     this.#enqueue(bytes);
