@@ -332,3 +332,50 @@ it.each([
   reply(1000, '+second');
   expect([replies, sentNow()]).toEqual([['+first', '+second'], []]);
 });
+
+/** Like {@link start}, for a client of a single shard. */
+function startSingleShard() {
+  const scene = start();
+  const send = (line: string): void => {
+    const args = decoded(...line.split(' '));
+    scene.client.sendsKeyless = finder.find(args) < 0;
+    scene.router.send(0, scene.client, args, {
+      slot: 0,
+      command: finder.command,
+      keys: finder.keys,
+    });
+  };
+  return { ...scene, send };
+}
+
+it('repeats a read without keys that has overtaken a refused read', () => {
+  const { send, reply, router, replies } = startSingleShard();
+  send('GET a');
+  send('DBSIZE');
+  reply(0, '-CLUSTERDOWN down', ':0');
+  router.wake(100);
+  reply(100, '+1');
+  reply(100, ':1');
+  expect(replies).toEqual(['+1', ':1']);
+});
+
+it('sends a message behind a write in flight only if that attempt of the write has a fence', () => {
+  const { send, reply, router, client, take, sentNow } = startSingleShard();
+  send('SET a 1');
+  send('SET a 2');
+  const writes = [take(), take()];
+  expect(client.isFenced(0)).toBe(false);
+  for (const write of writes) Object.assign(write, { isFenced: true });
+  expect(client.isFenced(0)).toBe(true);
+  send('PUBLISH news 2');
+  send('PUBLISH news 3');
+  const refusal = bytesOf('-CLUSTERDOWN down\r\n');
+  for (const request of [...writes, take(), take()])
+    router.replied(0, request, refusal, 0, refusal.length);
+  router.wake(100);
+  reply(100, '+OK');
+  const second = take();
+  expect(sentNow()).toEqual([]);
+  router.replied(100, second, bytesOf('+OK\r\n'), 0, 5);
+  expect(sentNow()).toEqual(['1 PUBLISH news 2', '1 PUBLISH news 3']);
+});

@@ -208,6 +208,30 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     foundBy: ['S10'],
     seedsMean: 4,
   },
+  {
+    name: 'message-overtakes-write',
+    breaks: "A message overtakes its client's write: neither the proxy nor the node holds it back.",
+    edits: [
+      {
+        file: 'proxy-core/src/clients/keyless-order.ts',
+        find: 'if (!this.#hasSentKeys) return false;',
+        replace: "if (!this.#hasSentKeys || rule?.kind === 'publish') return false;",
+      },
+      {
+        file: 'proxy-core/src/clients/command-runner.ts',
+        find: 'this.#hubSlot = ONLY_SLOT;',
+        replace: 'this.#hubSlot = ONLY_SLOT - 1;',
+      },
+      {
+        file: 'commands/src/services/receipts/receipts.ts',
+        find: '(CommandFlag.script | CommandFlag.pubsub)',
+        replace: 'CommandFlag.script',
+      },
+    ],
+    options: { singleShard: true, incidents: ['stall', 'stall', 'stall'] },
+    foundBy: ['S10'],
+    seedsMean: 11,
+  },
 ];
 
 export const ONE_SERVER: readonly Mutant[] = ROWS.map((row) => ({

@@ -28,6 +28,7 @@ import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
+import { KeylessOrder } from './keyless-order.ts';
 import { chooseLinks } from './link-choice.ts';
 import { ModeGate } from './mode-gate.ts';
 import { answerOrLeaveAfter, blocks, mayDisconnectFor } from './outage-errors.ts';
@@ -54,6 +55,7 @@ export class CommandRunner {
   readonly #transactions: Transactions;
   readonly #subscriptions: SubscriptionCommands;
   readonly #gate: ModeGate;
+  readonly #order: KeylessOrder;
   /** The command that was held back before it has begun, and the one that has waited at the gate. */
   #unstarted: Arguments | null = null;
   #confirmed: Arguments | null = null;
@@ -77,6 +79,7 @@ export class CommandRunner {
     this.#transactions = new Transactions(client);
     this.#subscriptions = new SubscriptionCommands(client);
     this.#gate = new ModeGate(client, this.#transactions);
+    this.#order = new KeylessOrder(client, this.#transactions);
   }
 
   /** Whether the client gets nothing but messages. */
@@ -131,6 +134,7 @@ export class CommandRunner {
         return;
       }
       client.adoptMode();
+      this.#order.modeChanged();
       this.#transactions.modeChanged();
     }
     if (client.mode.emulatesDatabases) this.executeInDatabase(args, true);
@@ -186,7 +190,7 @@ export class CommandRunner {
     if (isSingleShard && slot !== NO_KEYS && command !== null) slot = ONLY_SLOT;
     const isBehindChange = this.#subscriptions.isChanging && rule?.kind !== 'subscription';
     const mustWait = isBehindChange || !chooseLinks(client, rule, this.#transactions.isOpen);
-    if (mustWait || (isSingleShard && this.#gate.couldOvertake(rule))) {
+    if (mustWait || (isSingleShard && this.#order.couldOvertake(args, rule))) {
       client.hold(copyArguments(args));
       return;
     }

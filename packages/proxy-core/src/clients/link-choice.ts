@@ -3,6 +3,7 @@
 // A client changes its links only while it has no unanswered command. So its commands for one node stay on one link, and in their order.
 
 import { CommandFlag } from '@slotmesh/command-table';
+import { isRepeatable } from '@slotmesh/router';
 import type { CommandRule } from '../commands/rule.ts';
 import type { CommandClient } from './command-client.ts';
 
@@ -19,5 +20,6 @@ export function chooseLinks(
   const isPassedOn = isPlain && !isInTransaction;
   const isRead = isPassedOn && ((finder.command?.flags ?? 0) & CommandFlag.readonly) !== 0;
   if (mayChoose) caller.isReading = isRead && health.hasDurableShard;
-  return mayChoose || isRead;
+  // A command such as TIME chooses the links for writes, but needs no change of links.
+  return mayChoose || isRead || (isPassedOn && !!finder.command && isRepeatable(finder.command));
 }

@@ -7,7 +7,7 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
-import { NO_KEYS, SEVERAL_SLOTS } from '@slotmesh/router';
+import { SEVERAL_SLOTS } from '@slotmesh/router';
 import type { CommandRule } from '../commands/rule.ts';
 import { findCall } from '../protocol/whole-keyspace.ts';
 import type { Task } from '../runtime/task.ts';
@@ -35,8 +35,6 @@ export class ModeGate {
   #missesNoKey = false;
   /** Why its last wait has failed. Commands that had arrived by then fail at once, or each would wait for the whole time. */
   #failure: { readonly error: string; readonly inputCount: number } | null = null;
-  /** Whether a command with keys may be unanswered, in a single shard. */
-  #hasSentKeys = false;
 
   constructor(client: CommandClient, transactions: Transactions) {
     this.#client = client;
@@ -88,22 +86,6 @@ export class ModeGate {
       command.fullName === 'swapdb' ||
       this.#transactions.needsSingleShard(slot, command, rule);
     return dependsOnMode ? this.#confirm(inputCount) : null;
-  }
-
-  /**
-   * Whether the current command of a single shard must wait for the replies to earlier ones. A former primary redirects commands with
-   * keys, but would execute a later one without keys, such as PUBLISH.
-   */
-  couldOvertake(rule: CommandRule | null): boolean {
-    const { caller, proxy } = this.#client;
-    const { slot, command } = proxy.cluster.finder;
-    const { isOpen } = this.#transactions;
-    const isExec = isOpen && command?.fullName === 'exec';
-    if (caller.unanswered === 0) this.#hasSentKeys = false;
-    if (!isExec && (isOpen || rule?.kind === 'local' || rule?.kind === 'transaction')) return false;
-    if (isExec ? !this.#transactions.hasKeys : slot === NO_KEYS) return this.#hasSentKeys;
-    this.#hasSentKeys = true;
-    return false;
   }
 
   #leavesDatabase0(args: Arguments, command: Command | null): boolean {

@@ -24,6 +24,8 @@ export class RoutedClient extends ReplyQueue {
   outageMs: number = Number.NEGATIVE_INFINITY;
   /** Set this if no replica may serve the client, whatever `RouterOptions.reads` says. */
   needsPrimary = false;
+  /** Set this before each request of a single shard: whether it has no keys, so that a former primary would execute it. @internal */
+  sendsKeyless = false;
   /** Most clients have one lane at a time, and a field is much faster than the map. */
   #lane: Lane | null = null;
   readonly #lanes: Map<number, Lane> = new Map();
@@ -31,6 +33,12 @@ export class RoutedClient extends ReplyQueue {
   /** Whether the client has disconnected, or may have. @internal */
   get isGone(): boolean {
     return this.hasLeft || this.hasFinished;
+  }
+
+  /** Whether all requests for the slot are written, and none with keys is in flight without a fence. @internal */
+  isFenced(slot: number): boolean {
+    const lane = this.#lane?.slot === slot ? this.#lane : this.#lanes.get(slot);
+    return lane === undefined || (lane.next === null && !lane.isInterrupted && !lane.lacksFence);
   }
 
   /** The lane of a slot. Only for the router. */
@@ -108,6 +116,10 @@ export class PendingRequest extends ReplyPlace {
   repetition: Repetition = 'repeat';
   /** For the caller: the number of its last command on its connection. */
   linkNumber = 0;
+  /** See {@link RoutedClient.sendsKeyless}. */
+  readonly isKeyless: boolean;
+  /** Set by the caller when it writes this attempt: if the node refuses it, the node also refuses later writes and messages. */
+  isFenced = false;
   nextInLane: PendingRequest | null = null;
   previousInLane: PendingRequest | null = null;
 
@@ -117,6 +129,7 @@ export class PendingRequest extends ReplyPlace {
     this.lane = lane;
     this.slot = lane.slot;
     this.bytes = bytes;
+    this.isKeyless = lane.client.sendsKeyless;
   }
 
   /** It must not be sent: its client has gone, and it has waited for an outage. The client may have written newer values meanwhile. */
@@ -151,11 +164,18 @@ export class Lane {
   isOrderAtRisk = false;
   /** Whether requests are sent one at a time: after an interruption or a request that goes alone, until the owner of the slot has executed one. */
   isCareful = false;
+  /** The last request with keys that was sent, until it is answered. */
+  lastKeyed: PendingRequest | null = null;
   #last: PendingRequest | null = null;
 
   constructor(client: RoutedClient, slot: number) {
     this.client = client;
     this.slot = slot;
+  }
+
+  /** Whether the node may refuse a request in flight, and execute a later one without keys. */
+  get lacksFence(): boolean {
+    return this.inFlight > 0 && this.lastKeyed?.isFenced === false;
   }
 
   add(request: PendingRequest): void {
@@ -173,5 +193,6 @@ export class Lane {
     if (nextInLane === null) this.#last = previousInLane;
     else nextInLane.previousInLane = previousInLane;
     if (this.next === request) this.next = nextInLane;
+    if (this.lastKeyed === request) this.lastKeyed = null;
   }
 }

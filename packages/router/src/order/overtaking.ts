@@ -3,7 +3,7 @@
 // A node may refuse a request and then execute a later one, for example because it has just finished loading. The refused
 // one must not be executed after that, so the client gets an error. The same is true if the later one is a write whose
 // connection broke. There are three exceptions:
-// - Both requests only read.
+// - Both requests only read, and the later one has keys. A former primary answers a read without keys from its stale data.
 // - The later one has had no effect: it only reads, or has found no memory. Its reply is dropped, and both are sent again.
 // - ASK for a command with one key. The node does not have this key, but it has executed the later one, which therefore
 //   concerns other keys.
@@ -14,7 +14,7 @@ import type { PendingRequest } from './lane.ts';
 
 /** Whether a refused request may not be executed after a later one. */
 export function mustPrecede(refused: PendingRequest, later: PendingRequest): boolean {
-  return !isForOtherKeys(refused) && !(refused.isRead && later.isRead);
+  return !isForOtherKeys(refused) && !(refused.isRead && later.isRead && !later.isKeyless);
 }
 
 /** Whether the node has refused a request that must precede this one. */

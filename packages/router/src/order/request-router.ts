@@ -390,6 +390,7 @@ export class RequestRouter {
       lane.isOrderAtRisk = false;
       lane.isCareful = true;
       lane.next = lane.first;
+      lane.lastKeyed = null;
     }
     while (lane.next !== null && !lane.isInterrupted && !(lane.isCareful && lane.inFlight > 0)) {
       const request = lane.next;
@@ -397,6 +398,7 @@ export class RequestRouter {
         this.#drop(request);
         continue;
       }
+      if (request.isKeyless && !request.isRead && lane.lacksFence) return;
       const node = request.askNode ?? this.#nodeFor(request);
       const isAlone =
         request.end - request.start >= this.#aloneBytesMin || isSetAside(request, node);
@@ -422,6 +424,8 @@ export class RequestRouter {
         lane.node = node;
         lane.inFlight++;
         lane.isCareful ||= isAlone;
+        if (!request.isKeyless) lane.lastKeyed = request;
+        request.isFenced = false;
         request.isAlone = isAlone;
         request.isAsking = request.askNode !== null;
         request.askNode = null;

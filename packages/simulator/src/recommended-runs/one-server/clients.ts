@@ -128,7 +128,8 @@ export class OneServerClients {
 
   /** For S3: whether a node has a write of these clients that another node lacks. */
   isAhead(node: SimulatedNode, other: SimulatedNode): boolean {
-    if (this.#messages.some(({ events }) => events.isAhead(node, other))) return true;
+    const writers = this.#messages.flatMap(({ events, announced }) => [events, announced]);
+    if (writers.some((one) => one.isAhead(node, other))) return true;
     if (this.impatient.isAhead(node, other)) return true;
     return [...this.#exchanges.keys()].some((exchange) => {
       const [own, theirs] = [node, other].map((one) => exchange.writesIn(exchange.stateAt(one)));

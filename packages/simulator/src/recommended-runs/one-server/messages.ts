@@ -11,6 +11,7 @@ import type { Story } from '../../story.ts';
 import type { Observer, SimNode } from '../../world/contract.ts';
 import { tagOf } from '../../world/keys.ts';
 import type { Scene } from '../scene.ts';
+import { AnnouncedWrites, isCount } from './announced-writes.ts';
 import { KeyEvents } from './key-events.ts';
 import { logIn } from './log-in.ts';
 import { type Outages, RETRY_MS } from './outages.ts';
@@ -30,6 +31,7 @@ interface Subscription {
 
 export class Messages implements Observer {
   readonly events: KeyEvents;
+  readonly announced: AnnouncedWrites;
   readonly #scene: Scene;
   readonly #outages: Outages;
   readonly #slot: number;
@@ -56,6 +58,7 @@ export class Messages implements Observer {
     this.#outages = outages;
     this.#slot = slot;
     this.events = new KeyEvents(scene, outages, slot);
+    this.announced = new AnnouncedWrites(scene, outages, slot);
     this.#channel = `numbers{${tagOf(slot)}}`;
     this.#prefix = scene.world.options.singleShard ? '' : 'S';
   }
@@ -87,14 +90,16 @@ export class Messages implements Observer {
     const sentMs = world.nowMs;
     const number = this.#sentMs.push(sentMs) - 1;
     const published = [`${this.#prefix}PUBLISH`, this.#channel, `${number}`];
-    const words = this.events.commandFor(number) ?? published;
-    world.exchanged(null, 'sent', () => words.join(' '));
+    const event = this.events.commandFor(number);
+    const commands = event ? [event] : this.announced.precede(this.#publisher, number, published);
+    const what = (): string => commands.map((words) => words.join(' ')).join('; ');
+    world.exchanged(null, 'sent', what);
     this.#openCount++;
-    this.#publisher.send([words], (replies) => {
+    this.#publisher.send(commands, (replies) => {
       this.#openCount--;
-      world.exchanged(null, 'received', () => `${words.join(' ')}: ${replies}`);
-      if (typeof replies?.[0] === 'number') this.#acknowledged.add(number);
-      this.#outages.judge(this.#slot, sentMs, () => words.join(' '), replies);
+      world.exchanged(null, 'received', () => `${what()}: ${replies}`);
+      if (isCount(replies?.at(-1))) this.#acknowledged.add(number);
+      this.#outages.judge(this.#slot, sentMs, what, replies);
     });
   }
 
@@ -110,7 +115,12 @@ export class Messages implements Observer {
       return this.#subscription && this.#gapOf(this.#subscription, this.#sentMs.length);
     };
     yield { rule: 'S10', withinMs: RETRY_MS, ask };
+    yield scene.eventually('S8', () => {
+      keepAlive(scene.world);
+      return this.announced.openCount === 0 ? null : 'a read of the subscriber gets no reply';
+    });
     this.events.judge();
+    this.announced.judge();
     for (const one of [
       ...this.#ended.splice(0),
       ...(this.#subscription ? [this.#subscription] : []),
@@ -168,6 +178,7 @@ export class Messages implements Observer {
       if (number === null) return;
       this.#demand(subscription.received.has(number) ? `message ${number} comes twice` : null);
       subscription.received.add(number);
+      this.announced.heard(number);
       subscription.completeMs = Math.max(subscription.completeMs, this.#sentMs[number]);
       countUp(outcomes, 'messages');
     }
