@@ -90,7 +90,9 @@ it('the subscribers of the proxy and of all nodes get the messages of a script t
 it('a member that has only the note of the time does not release a message of the unit', () => {
   const scene = shardWithHistory();
   const { replication, cluster } = scene.cluster.nodes[scene.leader()].server;
-  const { waits } = cluster!.durable!;
+  const { waits } = cluster!.durable as unknown as {
+    waits: { publish(sizeBytes: number, send: () => void): void };
+  };
   const [publish, startOffset] = [waits.publish.bind(waits), replication.offset];
   let fedBytes = 0;
   vi.spyOn(waits, 'publish').mockImplementation((...args) => {

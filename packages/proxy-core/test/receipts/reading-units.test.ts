@@ -22,7 +22,7 @@ it.each([
   ['a script', [READS], 0],
   ['a transaction that may write', ['MULTI', 'GET page', 'DEL missing', 'EXEC'], 0],
   ['a transaction of reads', ['MULTI', 'GET page', 'EXEC'], 0],
-  ['a pipeline of reads and scripts', ['GET page', READS, READS, 'GET page', READS], 0],
+  ['a pipeline of reads and scripts', [READS, 'GET page', READS, READS], 0],
   ['a script before a write', [READS, 'INCR own'], 1],
   [
     'scripts before a script that writes',
@@ -90,7 +90,7 @@ it('a script that found nothing to do is repeated if only another client has wri
 function receiptsAfter(lines: string[]): unknown[] {
   const { cluster } = durableShard();
   const [link, asker] = [0, 0].map(() => new VirtualClient(cluster, cluster.nodes[0]));
-  const ticket = shown(link.call(RECEIPTS, 'OPEN', '30'));
+  const ticket = String(shown(link.call(RECEIPTS, 'OPEN', '30')));
   for (const line of lines) link.send(...line.replace(/^ACK/, `${RECEIPTS} ACK`).split(' '));
   cluster.advance(100);
   const reply = asker.call(RECEIPTS, 'CLOSE', ticket) as unknown[];

@@ -21,9 +21,9 @@ export function shardWithHistory(directives = {}, primaries = 1): DurableScene {
   return scene;
 }
 
-/** Of the first shard. */
+/** The stream is that of the first shard. */
 export function costsOf(scene: DurableScene, work: () => void): Costs {
-  const disks = scene.shard.map((node) => scene.cluster.nodes[node].disk);
+  const disks = scene.cluster.nodes.map(({ disk }) => disk);
   const sizes = () =>
     disks.map(({ files }) =>
       [...files].reduce((sum, [path, { length }]) => sum + (/\.incr\./.test(path) ? length : 0), 0),
