@@ -83,8 +83,8 @@ const ROWS: readonly (Omit<SearchedMutant, 'source' | 'seedsMax'> & { source?: s
     edits: [
       {
         file: 'operator/src/backup/run-mark.ts',
-        find: 'return stagingKeyOf(slot, stagingPrefixOf(this.#id as string));',
-        replace: 'return stagingKeyOf(slot);',
+        find: 'this.#hasStaged = true;',
+        replace: 'this.#hasStaged = true; if (slot >= 0) return stagingKeyOf(slot);',
       },
     ],
     options: { incidents: ['two-tools'] },
