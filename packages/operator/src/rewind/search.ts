@@ -153,8 +153,11 @@ function doubtsAbout({ state }: Position, later: readonly Jump[], query: Query):
       state.ending === 'takeover'
         ? backMs <= state.toMs - state.fromMs
         : !jump.isMeasured && has(state, jump.toMs);
+    // An unmeasured set-back may have been larger, so the pause may really have ended before this time.
+    const mayBeLarger = !jump.isMeasured && isJump(backMs) && atMs < jump.toMs;
+    const byMs = mayBeLarger ? Math.max(backMs, state.toMs - atMs) : backMs;
     if (backMs > 0 && fits && !isSameData(state, jump.position.state))
-      doubt(backMs, `if the clock was ahead until it ${jumpText(jump)}`, true);
+      doubt(byMs, `if the clock was ahead until it ${jumpText(jump)}`, true);
   }
   if (aheadOfMostMs !== 0)
     doubt(

@@ -279,6 +279,20 @@ it.each([true, false])(
   },
 );
 
+it('a failover to a clock that is an hour ahead, and back after a pause in the writes', () => {
+  const { site, write, jump, primary, valueAt } = store();
+  const [first, other] = [primary(), (primary() + 1) % 3];
+  write('early');
+  jump(HOUR, [other]);
+  failOver(site, other);
+  const shown = write('meant');
+  write('later');
+  site.servers.advance(20_000);
+  failOver(site, first);
+  write('last');
+  expect(choices(site, { atMs: shown.atMs - HOUR }).map(valueAt)).toEqual(['early', 'meant']);
+});
+
 it('the list has one flush of two shards whose clocks differ, as two positions', () => {
   const { site, write, jump } = store(2);
   const keys = [keyForSlot(0), keyForSlot(16_383)];
