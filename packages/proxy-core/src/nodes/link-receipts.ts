@@ -119,6 +119,7 @@ export class LinkReceipts {
     const pending = request as PendingRequest;
     this.#sent += count;
     pending.linkNumber = this.#sent;
+    pending.isFenced = this.ticket !== null;
     if (this.ticket === null) return null;
     const mayOnlyRead = count > 1 || ((pending.command?.flags ?? 0) & CommandFlag.script) !== 0;
     const unit = pending.isRead ? undefined : this.#replaceUnit(pending, count, mayOnlyRead);

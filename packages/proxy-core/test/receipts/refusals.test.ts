@@ -92,6 +92,15 @@ describe('a refused write is not overtaken', () => {
     expect([client.next(), client.next()]).toEqual([1, 2]);
   });
 
+  it.each(['PUBLISH news x', "EVAL return(redis.call('PUBLISH','news','x')) 0"])(
+    'by %s',
+    (line) => {
+      const { client } = afterRefusal('APPEND log a');
+      client.send(...line.split(' '));
+      expect([client.next(), client.next()]).toEqual([1, 0]);
+    },
+  );
+
   it('by a later write that finds no memory', () => {
     const { scene, client } = afterRefusal('DEL log');
     configure(scene, 'maxmemory', '1');

@@ -39,12 +39,18 @@ function slowdown(scene: VirtualProxy, lines: string): number {
 }
 
 describe('a pipeline stays a pipeline', () => {
-  it.each([...READS, 'PING', 'GET a'])('with writes and %s', (line) => {
+  it.each([...MESSAGES, ...READS, 'PING', 'GET a'])('with writes and %s', (line) => {
     expect(slowdown(durableShard(), `SET a 1, ${line}`)).toBeLessThan(2);
   });
 
-  it.each(['SET a 1', ...READS])('with reads and %s', (line) => {
+  it.each(['SET a 1', ...MESSAGES, ...READS])('with reads and %s', (line) => {
     expect(slowdown(durableShard(), `GET a, ${line}`)).toBeLessThan(2);
+  });
+
+  it('with writes and a script that publishes, by its digest', () => {
+    const scene = durableShard();
+    const digest = scene.connect().call('SCRIPT', 'LOAD', PUBLISHING);
+    expect(slowdown(scene, `SET a 1, EVALSHA ${digest} 0`)).toBeLessThan(2);
   });
 
   it.each(READS)('with writes and %s, also without durable writes', (line) => {
