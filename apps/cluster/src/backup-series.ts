@@ -15,7 +15,7 @@ const NAME = /^(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d\.\d{3}Z)$/;
 export interface DatedBackup {
   readonly folder: BackupDirectory;
   readonly takenAtMs: number;
-  /** Null if its manifest is missing or damaged. */
+  /** Without the tools' own. Null if its manifest is missing or damaged. */
   readonly keys: number | null;
 }
 
@@ -139,7 +139,8 @@ function suggestsLoss(older: DatedBackup, newer: DatedBackup): boolean {
 function keyCountOf(folder: BackupDirectory): number | null {
   try {
     const manifest = readManifest(folder);
-    return manifest?.isComplete ? manifest.shards.reduce((sum, { keys }) => sum + keys, 0) : null;
+    if (!manifest?.isComplete) return null;
+    return manifest.shards.reduce((sum, { keys, toolKeys = 0 }) => sum + keys - toolKeys, 0);
   } catch {
     // A damaged backup must not prevent new ones.
     return null;

@@ -59,6 +59,16 @@ it('keeps the newest backups and foreign entries, and lets no empty backup displ
   expect(await run('restore', at(0), larger, '--yes')).toMatch(/^0: .*Write 3 keys/);
 });
 
+it("passes over a backup that has only the tools' own keys", async () => {
+  await backUp();
+  await servers[0].call('FLUSHALL');
+  await servers[0].call('HSET', 'slotmesh:restore:runs:{1C1}', 'ab-1-2 active', '1');
+  expect(await backUp()).toMatch(/^0: /);
+  expect(keyCounts()).toEqual([0, 1]);
+  expect(await run('restore', at(0), folder, '--yes')).toMatch(/^0: /);
+  expect(await servers[0].call('EXISTS', 'a')).toBe(1);
+});
+
 it('refuses a single backup among a series, and does not guess beside one from the future', async () => {
   await backUp();
   expect(await run('backup', at(0), folder)).toMatch(/^2: .*add --keep/);

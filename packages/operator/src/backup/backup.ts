@@ -184,7 +184,9 @@ class Backup {
       if (error !== null) note(`'restore' cannot read ${shard.file}: ${error.message}.`);
       file.commit();
       isSaved = true;
-      this.#shards.set(shard.node, error === null ? { ...shard, keys: census.keys } : shard);
+      const { keys, toolKeys } = census;
+      const counted = { ...shard, keys, ...(toolKeys > 0 && { toolKeys }) };
+      this.#shards.set(shard.node, error === null ? counted : shard);
       this.#save();
       inFlight.delete(census);
       meter.slotsMovedWithKeys(shard.slots);

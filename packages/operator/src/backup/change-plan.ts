@@ -48,6 +48,8 @@ export class ChangePlan {
   changing = 0;
   /** The caller adds the keys that the files lack, if it deletes them. */
   going = 0;
+  /** The tools' own keys that the caller deletes. They are work, but no data. */
+  toolKeysGoing = 0;
   staying = 0;
   /** With `missingOnly`: keys that exist with another value. */
   skipped = 0;
@@ -79,7 +81,7 @@ export class ChangePlan {
   }
 
   get isEmpty(): boolean {
-    return this.returning + this.changing + this.going === 0;
+    return this.returning + this.changing + this.going + this.toolKeysGoing === 0;
   }
 
   /** For programs. */

@@ -26,6 +26,8 @@ export interface KeyTransfer extends Omit<KeyCommandOptions, 'version' | 'joinsS
   isStopped(): boolean;
   /** The nodes have acknowledged this many wanted keys from the start of the file. Another pass may `skip` them. */
   acknowledged(keysDone: number): ClusterTask<void>;
+  /** Runs right before each batch. It throws if the run must write no more. */
+  beforeBatch?(): ClusterTask<void>;
   /** Runs once after each batch, and so before `acknowledged` and the next batch. It throws if the run must write no more. */
   afterBatch?(): ClusterTask<void>;
   /** Runs when all pieces of a staged value are acknowledged, before it is renamed. It throws if the value may have lost a piece. */
@@ -65,6 +67,7 @@ export function* sendKeys(
       return false;
     }
     if (publishes && transfer.beforePublish) yield* transfer.beforePublish();
+    if (transfer.beforeBatch) yield* transfer.beforeBatch();
     yield* batches.during(write(commands));
     if (transfer.afterBatch) yield* transfer.afterBatch();
     parts = keysDone === keysSent ? parts + commands.length : 0;

@@ -38,6 +38,8 @@ export interface ShardBackup {
   readonly slots: SlotSet;
   /** The keys in these slots. */
   readonly keys: number;
+  /** Those of them that are the tools' own, and so no data. Missing if there is none, and in a backup of 0.7.0. */
+  readonly toolKeys?: number;
   /** Unix time by the primary's clock, shortly before the snapshot. */
   readonly takenAtMs: number;
   /** By how much the primary was above its `maxmemory`. Missing if it was not. */

@@ -131,7 +131,7 @@ export function* restore(
   }
   requireExtensions(nodes, backup);
   yield* requireCapable(cluster, primaries, backup);
-  const keys = backup.shards.reduce((sum, shard) => sum + shard.keys, 0);
+  const keys = backup.shards.reduce((sum, shard) => sum + shard.keys - (shard.toolKeys ?? 0), 0);
   const libraries = librariesOf(backup).length;
   let isDone = backup.lost?.count === 0;
   const changes = yield* retry(run, function* () {
@@ -411,9 +411,11 @@ function* attempt(
       stagingKeyOf: mark.stagingKeyOf,
       isStopped: run.isStopped,
       note: (text) => run.note(text),
+      beforeBatch: () => mark.requireRecent(cluster, primaries),
       afterBatch: () => mark.requireActive(cluster, primaries),
       beforePublish: () => mark.requireIntact(cluster, primaries),
       *acknowledged(keys) {
+        yield* mark.requireRecent(cluster, primaries);
         yield* save({ ...position, shard, keys });
         meter.keysCopied(keys);
       },

@@ -2,12 +2,12 @@
 // next run find what a killed run has left.
 //
 // A run cannot know whether another one was killed or is only slow. So it takes over from every run that may write one of its keys:
-// 1. It deletes the field `ID active` of the other run. A full node allows that.
+// 1. It deletes the field `ID active` of the other run, and closes its connections. A full node allows that.
 // 2. It deletes the staging keys of the other run.
 // 3. It deletes the field `ID`, which describes the other run, if it does all the work of that run. Otherwise `check` keeps naming it.
 // It does so again after it has written its own mark, so of two runs that start together at least one sees the other.
 // A run looks for its own `ID active` after each batch, and before it renames a value of several pieces, so it never publishes what
-// step 2 has cut short.
+// step 2 has cut short. It looks again before a batch if that look is old, because after a pause it would send on new connections.
 //
 // If a command or a key that this needs is forbidden, the run has no mark. It builds its values in place, or while clients work, under the
 // staging keys of shared-staging.ts.
@@ -18,6 +18,7 @@ import type { ClusterAccess, Command } from '@slotmesh/slot-migration/internal';
 import { isLive, type LiveNode, ownersOf, survey } from '../admin/survey.ts';
 import { isForbidden, unlessForbidden } from './forbidden.ts';
 import { commandOn, type KeyName, scanKeys } from './key-scan.ts';
+import { closeConnections, nameConnections } from './run-connections.ts';
 import { covers, type KeyChoice, mayOverlap } from './run-scope.ts';
 import { type Place, removeIdle, sharedStagingKeys } from './shared-staging.ts';
 import { writerOf } from './slot-writer.ts';
@@ -51,6 +52,8 @@ export interface RunOptions {
 
 /** No run has this id. */
 const NO_ID = '0-0-0';
+/** A look at the mark that began longer ago does not allow a write. */
+const LOOK_AGE_MS_MAX = 500;
 
 /** All restores have one scope, because they share the position. */
 export const RESTORE_SCOPE = 'restore';
@@ -93,6 +96,8 @@ export class RunMark {
   #id: string | null = null;
   /** The process that has acknowledged the mark. Null while the run has none. */
   #keeper: string | null = null;
+  /** Not later than the request that last read or wrote the mark. */
+  #lookedAtMs = 0;
   #hasStaged = false;
   #isForbidden = false;
   /** Why the marks cannot be read. */
@@ -144,12 +149,17 @@ export class RunMark {
     if (this.#isForbidden) return true;
     const owner = primaries.find(({ slots }) => slots.has(POSITION_SLOT));
     const keeper = owner?.report.info.get('run_id') ?? '';
+    if (this.#id !== null) yield* nameConnections(cluster, primaries, this.#id);
     // Without durable writes, another process may never have got the mark.
     if (keeper === this.#keeper) return yield* this.#isActive(cluster, primaries);
     try {
       if (this.#listRefusal !== null) throw this.#listRefusal;
-      if (this.#id === null) yield* this.#tryCommands(cluster, primaries);
-      this.#id ??= uniqueIdOf(primaries[0]);
+      if (this.#id === null) {
+        yield* this.#tryCommands(cluster, primaries);
+        this.#id = uniqueIdOf(primaries[0]);
+        yield* nameConnections(cluster, primaries, this.#id);
+      }
+      this.#lookedAtMs = cluster.nowMs;
       const fields = [this.#id, JSON.stringify(this.#description), activeField(this.#id), '1'];
       yield* onRuns(cluster, primaries, ['HSET', RUNS_KEY, ...fields]);
       yield* this.#stopOthers(cluster, primaries);
@@ -183,6 +193,12 @@ export class RunMark {
     if (this.isEntered && !(yield* this.#isActive(cluster, primaries))) {
       throw new MigrationError('TOPOLOGY_CHANGED', 'the mark of this run is gone');
     }
+  }
+
+  /** Right before a write. It costs a round trip only after a pause or a slow answer. @throws MigrationError that passes */
+  *requireRecent(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<void> {
+    if (cluster.nowMs - this.#lookedAtMs > LOOK_AGE_MS_MAX)
+      yield* this.requireActive(cluster, primaries);
   }
 
   /** @throws MigrationError that passes, if a staged value may have lost a piece since `primaries` were surveyed */
@@ -220,8 +236,11 @@ export class RunMark {
   }
 
   *#isActive(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
+    const startMs = cluster.nowMs;
     const fields = fieldsOf(yield* onRuns(cluster, primaries, LIST_RUNS));
-    return fields.has(activeField(this.#id as string));
+    const isActive = fields.has(activeField(this.#id as string));
+    if (isActive) this.#lookedAtMs = startMs;
+    return isActive;
   }
 
   *#sharedKeys(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<KeyName[]> {
@@ -297,6 +316,7 @@ function* stop(
   ids: readonly string[],
 ): ClusterTask<void> {
   yield* onRuns(cluster, primaries, ['HDEL', RUNS_KEY, ...ids.map(activeField)]);
+  yield* closeConnections(cluster, primaries, ids);
   const names = yield* stagedBy(cluster, primaries, ids);
   yield* writerOf(cluster, primaries)(names.map((name) => commandOn(['UNLINK'], name)));
 }

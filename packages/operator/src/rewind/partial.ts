@@ -194,12 +194,14 @@ export class PartialRewind {
       signal.check();
       if (!isKept) isKept = yield* this.#keepUnlessFull(cluster, primaries);
       yield* mark.requireActive(cluster, primaries);
+      yield* mark.requireRecent(cluster, primaries);
       yield* send(commands);
       this.#nextRow = end;
       progressed();
     }
     if (returning + changing === 0) return true;
     if (!(yield* this.#enter(cluster, primaries))) return false;
+    yield* mark.requireRecent(cluster, primaries);
     yield* this.#keepKeys.write(cluster, primaries);
     for (const [i, { slots, chunks }] of this.#parts.entries()) {
       yield* sendKeys(cluster, nodes, {
@@ -207,6 +209,7 @@ export class PartialRewind {
         online: keys.scope.missingOnly ? 'missing' : 'replace',
         stagingKeyOf: mark.stagingKeyOf,
         isStopped: () => signal.isStopped,
+        beforeBatch: () => mark.requireRecent(cluster, primaries),
         afterBatch: () => mark.requireActive(cluster, primaries),
         beforePublish: () => mark.requireIntact(cluster, primaries),
         *acknowledged(keysDone) {
@@ -224,6 +227,7 @@ export class PartialRewind {
 
   /** A full node refuses the key until the deletions have made room. */
   *#keepUnlessFull(cluster: ClusterAccess, primaries: readonly LiveNode[]): ClusterTask<boolean> {
+    yield* this.#mark.requireRecent(cluster, primaries);
     try {
       yield* this.#keepKeys.write(cluster, primaries);
       return true;

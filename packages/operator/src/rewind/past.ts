@@ -6,6 +6,7 @@ import type { ClusterTask } from '@slotmesh/slot-migration';
 import type { ClusterAccess } from '@slotmesh/slot-migration/internal';
 import type { LiveNode } from '../admin/survey.ts';
 import { ChangePlan, keysAt, type SourceKey, timeMsOf } from '../backup/change-plan.ts';
+import { unlessForbidden } from '../backup/forbidden.ts';
 import { scanKeys } from '../backup/key-scan.ts';
 import { isToolKey, POSITION_KEY } from '../backup/staging.ts';
 import { ImportError, refuse } from '../import/errors.ts';
@@ -97,8 +98,23 @@ export function compareAll(
   return onCluster(job, function* (cluster, primaries) {
     const { changes, counts } = yield* compare(job, cluster, primaries, parts, null);
     changes.going = Math.max(0, keysAt(primaries) - changes.changing - changes.staying);
+    if (changes.going > 0) {
+      changes.toolKeysGoing = yield* unlessForbidden(countToolKeys(cluster, primaries), 0);
+      changes.going = Math.max(0, changes.going - changes.toolKeysGoing);
+    }
     return { changes, counts };
   });
+}
+
+function* countToolKeys(
+  cluster: ClusterAccess,
+  primaries: readonly LiveNode[],
+): ClusterTask<number> {
+  const names = new Set<string>();
+  yield* scanKeys(cluster, primaries, { pattern: `${POSITION_KEY}*` }, ({ database, key }) => {
+    if (isToolKey(key)) names.add(`${database} ${key}`);
+  });
+  return names.size;
 }
 
 /** For a rewind of some keys. It marks each of them. @throws Disruption, ImportError */

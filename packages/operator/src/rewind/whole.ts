@@ -16,6 +16,7 @@ import {
   rewindOf,
 } from '@slotmesh/slot-migration/internal';
 import { memoryOf, noDiskText, noRoomText, sumOver } from '../backup/room.ts';
+import { closeConnections } from '../backup/run-connections.ts';
 import { all, Disruption, ImportError, refuse, retry } from '../import/errors.ts';
 import { EMPTY_RDB } from '../import/file/file-source.ts';
 import { finish, type Job, REPLICAS_MS_MAX } from '../import/job.ts';
@@ -234,6 +235,9 @@ export class WholeRewind {
       progressed();
     }
     const shards = yield* target.shardsOf(this.#id);
+    // The marks of all restores and rewinds of some keys have gone with the former data.
+    const primaries = shards.flatMap(({ node }) => (node === undefined ? [] : [{ id: node }]));
+    yield* target.perform((cluster) => closeConnections(cluster, primaries));
     for (const shard of shards) {
       const isLoaded =
         this.#isCurrent(shard) && shard.record.parts.every(({ position }) => position !== null);

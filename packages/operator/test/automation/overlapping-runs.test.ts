@@ -1,6 +1,6 @@
 // Two runs of a restore or of a rewind of some keys, of which the later one takes over if they may write the same keys.
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { covers, mayOverlap } from '../../src/backup/run-scope.ts';
 import { isToolKey, RUNS_KEY } from '../../src/backup/staging.ts';
 import { Folder } from '../admin/folder.ts';
@@ -33,11 +33,14 @@ const lettersOf = (site: Site) =>
   [...new Set(KEYS.map((key) => site.ask('GETRANGE', key, '0', '0')))].sort().join('');
 const marksOf = (site: Site) => String(site.ask('HVALS', RUNS_KEY));
 
+const isDataWrite = ([name, key]: readonly unknown[]) =>
+  /^M?SET$/.test(String(name)) && !isToolKey(Buffer.from(key as string));
+
 /** Runs `act` when the first batch of values has arrived, and the tool waits for its replies. */
 function afterBatch(site: Site, act: () => void) {
   let hasActed = false;
-  return ([name, key]: readonly unknown[]) => {
-    if (hasActed || !/^M?SET$/.test(String(name)) || isToolKey(Buffer.from(key as string))) return;
+  return (sent: readonly unknown[]) => {
+    if (hasActed || !isDataWrite(sent)) return;
     hasActed = true;
     until(site, () => lettersOf(site) === 'AC');
     act();
@@ -105,6 +108,70 @@ it('a restore stops a rewind', () => {
   expect(() => rewind(site, { until: a, match: 'k:*', onSent })).toThrow('another run');
   expect(lettersOf(site)).toBe('C');
   expect(marksOf(site)).toContain("--match 'k:*'");
+});
+
+describe.each(['a whole rewind', 'a rewind of some keys', 'a restore'])('after %s', (rival) => {
+  /** `pause` lets the rival give all keys the letter B. */
+  function pausedScene() {
+    const { site, a } = scene();
+    const [b, folder] = [fill(site, 'B'), new Folder()];
+    site.operate({ name: 'backup', folder });
+    fill(site, 'C');
+    let hasPaused = false;
+    const pause = (): void => {
+      if (hasPaused) return;
+      hasPaused = true;
+      site.servers.advance(1000);
+      if (rival === 'a restore') site.operate({ name: 'restore', folder }, { replaceKeys: true });
+      else rewind(site, { until: b, ...(rival !== 'a whole rewind' && { match: 'k*' }) });
+    };
+    return { site, command: { until: a, match: 'k:*' }, pause };
+  }
+
+  it('a rewind that was paused while it sent a batch writes nothing', () => {
+    const { site, command, pause } = pausedScene();
+    const beforeSend = (commands: readonly (readonly unknown[])[]) => {
+      if (commands.some(isDataWrite)) pause();
+    };
+    expect(() => rewind(site, { ...command, beforeSend })).toThrow('another run');
+    expect(lettersOf(site)).toBe('B');
+  });
+
+  it('a rewind that was paused while it read its mark writes nothing', () => {
+    const { site, command, pause } = pausedScene();
+    let hasWritten = false;
+    const onSent = (sent: readonly unknown[]) => {
+      hasWritten ||= isDataWrite(sent);
+      if (hasWritten && sent[0] === 'HGETALL') pause();
+    };
+    expect(() => rewind(site, { ...command, onSent })).toThrow('another run');
+    expect(lettersOf(site)).toBe('B');
+  });
+});
+
+it('a restore that was paused while it saved its position writes nothing after a rewind', () => {
+  const { site, a } = scene();
+  const folder = new Folder();
+  site.operate({ name: 'backup', folder });
+  site.onChange = () => {
+    if (!/"keys":[1-9]/.test(String(site.ask('GET', 'slotmesh:restore')))) return;
+    site.onChange = () => undefined;
+    site.servers.advance(1000);
+    rewind(site, { until: a });
+  };
+  const restore = () => site.operate({ name: 'restore', folder }, { replaceKeys: true });
+  expect(restore).toThrow('another run');
+  expect([lettersOf(site), site.ask('KEYS', 'slotmesh:*')]).toEqual(['A', []]);
+});
+
+it("a whole rewind removes the tools' own keys, and does not count them", () => {
+  const { site } = scene();
+  const c = fill(site, 'C');
+  site.ask('HSET', RUNS_KEY, 'ab-1-2 active', '1');
+  site.ask('SET', 'slotmesh:restore:keep:{06S}', '1');
+  rewind(site, { until: c });
+  expect(site.lines[0]).toContain('0 change and 0 go');
+  expect(site.ask('KEYS', 'slotmesh:*')).toEqual([]);
 });
 
 it('a killed restore blocks no rewind, and starts over after it', () => {

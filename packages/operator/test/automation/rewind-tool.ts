@@ -17,14 +17,21 @@ export function rewind(
   site: Site,
   {
     onSent,
+    beforeSend,
     diesAt,
     signal = new StopSignal(),
     ...command
-  }: RewindCommand & { onSent?: ToolProcess['onSent']; diesAt?: string; signal?: StopSignal },
+  }: RewindCommand & {
+    onSent?: ToolProcess['onSent'];
+    beforeSend?: ToolProcess['beforeSend'];
+    diesAt?: string;
+    signal?: StopSignal;
+  },
   dies: (step: string) => boolean = () => false,
 ): RewindResult | null {
   const files = new Map<string, Uint8Array>();
   const tool = new ToolProcess(site);
+  if (beforeSend) tool.beforeSend = beforeSend;
   tool.onSent = (sent, host) => {
     const [name, second, step] = sent;
     onSent?.(sent, host);

@@ -13,6 +13,8 @@ export class ToolProcess {
   isDead = false;
   /** Called after each command that the tool has sent. */
   onSent: (command: Command, host: string) => void = () => undefined;
+  /** Called when the tool has chosen the connection for these commands, and has sent none of them. */
+  beforeSend: (commands: readonly Command[]) => void = () => undefined;
   readonly #site: Site;
 
   constructor(site: Site) {
@@ -69,6 +71,7 @@ export class ToolProcess {
         },
         send: (commands) => {
           if (this.isDead) return;
+          this.beforeSend(commands);
           socket.write(encodeCommands(commands));
           for (const command of commands) this.onSent(command, address.host);
         },
