@@ -17,6 +17,8 @@ import { writerOf } from './slot-writer.ts';
 
 /** A value may free more than MEMORY USAGE reports, because a node takes memory in pages. */
 const FREED_SHARE = 1.25;
+/** Collections can take about this many times their lower bound. */
+const COLLECTION_FACTOR = 3;
 /** A node frees replaced values and its buffers in the background. */
 const LOOKS_MAX = 10;
 const LOOK_EVERY_MS = 500;
@@ -71,6 +73,17 @@ export function* requireRoomBeside(
   if (neededBytes <= roomBytes) return;
   const message = `${noRoomText(name, neededBytes, roomBytes)} beside the keys that it keeps. Nothing was changed: raise its maxmemory, delete keys, or restore into an empty cluster`;
   throw new MigrationError('TARGET_OUT_OF_MEMORY', message);
+}
+
+/** For the plan, about the stores whose room is only a little above the lower bound of the keys that return. */
+export function crowdingWarnings(stores: readonly LiveNode[], plan: ChangePlan): string[] {
+  return stores.flatMap(({ slots, name, report }) => {
+    const { limitBytes, keptBytes } = memoryOf(report.info);
+    const neededBytes = sumOver(slots, plan.returningBytes);
+    const roomBytes = Math.max(0, limitBytes - keptBytes);
+    if (COLLECTION_FACTOR * neededBytes <= roomBytes) return [];
+    return `Warning: ${noRoomText(name, neededBytes, roomBytes)}. Collections can take up to ${COLLECTION_FACTOR} times that estimate, and the store would then refuse writes. Raise its maxmemory first.`;
+  });
 }
 
 /** Names a present owner of the slots of `stores` that stays above its limit. Null if there is none. */

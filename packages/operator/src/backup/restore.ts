@@ -25,7 +25,12 @@ import { surveyLoaded } from '../admin/loads.ts';
 import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import { keysAt } from './change-plan.ts';
-import { crowdedStores, overfullText, requireRoomBeside } from './crowded-stores.ts';
+import {
+  crowdedStores,
+  crowdingWarnings,
+  overfullText,
+  requireRoomBeside,
+} from './crowded-stores.ts';
 import { definitionRemarks, definitionSteps, type WantedDefinitions } from './definitions.ts';
 import { absentKeys, expectedKeys } from './expected-keys.ts';
 import { unlessForbidden } from './forbidden.ts';
@@ -192,6 +197,7 @@ export function* restore(
     remarks: [
       ...counts,
       ...warnings,
+      ...crowdingWarnings(crowded, changes),
       ...(remainingLoss === null ? [] : [`It will fail at its end, because ${remainingLoss}.`]),
       ...(isResumed ? ['This continues an interrupted restore.'] : []),
       ...definitionRemarks(whole.definitions, options),

@@ -6,6 +6,7 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { CopyPosition } from '@slotmesh/replication/internal';
 import { ReplyError } from '@slotmesh/resp';
 import { textOf } from '@slotmesh/resp/internal';
+import { NoReply } from '@slotmesh/slot-migration';
 import { LIST_FILES, type Listing } from '../backup/disk-room.ts';
 import type { Server } from '../import/connection.ts';
 import { Disruption, errorOf } from '../import/errors.ts';
@@ -15,6 +16,9 @@ import { nameOf } from '../import/servers.ts';
 import type { Task } from '../import/tasks.ts';
 import { type BaseHead, HEAD_BYTES, readBaseHead } from './base-head.ts';
 import type { Scratch } from './ports.ts';
+
+const LIMIT_HINT =
+  ' during a read of its history. If that repeats, raise its client-output-buffer-limit for normal clients to 1mb or more';
 
 /** @throws Disruption, ImportError */
 export function* listFiles({ target }: Job, server: Server): Task<Listing> {
@@ -85,6 +89,7 @@ export class NodeFiles implements AofFiles {
           ? reply.message.includes('no such file')
           : reply instanceof Uint8Array && reply.length === 0;
       if (isGone) throw new Disruption(`${node} has removed ${name} meanwhile`);
+      if (reply instanceof NoReply) throw new Disruption(`${node}: ${reply.reason}${LIMIT_HINT}`);
       if (!(reply instanceof Uint8Array)) throw errorOf(reply, node, 'CLUSTER HISTORY');
       this.#scratch.append(own, reply.subarray(0, sizeBytes - at));
       at += reply.length;

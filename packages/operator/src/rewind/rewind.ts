@@ -52,6 +52,7 @@ const WAYS_ON = "'rewind ADDRESS --continue' finishes it, and 'rewind ADDRESS --
 const AFTER_WHOLE = `If clients are still kept out, ${WAYS_ON}.`;
 const DURING_WHOLE =
   'Clients get LOADING until it has finished. All writes since that time are undone, also those that come before you confirm.';
+const DURING_PARTIAL = 'Writes to these keys that come before you confirm are undone too.';
 const NOT_UTF8 = String.raw`no key matches, because the bytes of --match that are not UTF-8 have not reached the tool. Write them as in --match '"b\xff"' --quoted-input`;
 const NOTHING = 'Nothing to do.';
 
@@ -129,8 +130,9 @@ export class Rewind {
     if (chosen.table.size === 0 && chosen.scope.match?.includes('\ufffd')) refuse(NOT_UTF8);
     if (!hasWork) return { ...describe(changes, [NOTHING]), start: null };
     const subject = `The ${chosen.scope.missingOnly ? 'missing' : 'matching'} keys`;
+    const undone = chosen.scope.missingOnly ? [] : [DURING_PARTIAL];
     return {
-      ...describe(changes, [...remarks, 'Clients keep working meanwhile.']),
+      ...describe(changes, [...remarks, ...undone, 'Clients keep working meanwhile.']),
       *start(signal) {
         yield* rewind.run(signal);
         return { text: `${subject} have their data of ${time}`, untilMs };

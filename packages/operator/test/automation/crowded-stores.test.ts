@@ -41,6 +41,15 @@ it('counts the replaced keys as freed', () => {
   expect([site.ask('DBSIZE'), site.ask('SET', 'a', '1')]).toEqual([50, 'OK']);
 });
 
+it('warns if there is little more room than the estimate, which is low for collections', () => {
+  const linesOf = (replaced: number) => {
+    const { site, command } = scene(replaced);
+    return site.run(site.admin(REPLACE).plan(command)).lines.join();
+  };
+  expect(linesOf(15)).toMatch(/Warning: \S+ would get 0\.5 MB.*Raise its maxmemory first/);
+  expect(linesOf(19)).not.toContain('Warning');
+});
+
 it('fails at the end if the store is above its limit although the plan saw room', () => {
   const { site, command } = scene(15);
   const plan = site.run(site.admin(REPLACE).plan(command));

@@ -187,7 +187,7 @@ describe('a restore', () => {
 
   it('counts the history as room', () => {
     const { site, restore } = flushed();
-    site.call(primaries(site)[0], 'BGREWRITEAOF');
+    for (const node of range(3)) site.call(node, 'BGREWRITEAOF');
     site.servers.advance(3000);
     leaveDisk(site, 400_000);
     expect(site.run(site.admin().plan(restore)).start).not.toBeNull();
