@@ -153,6 +153,38 @@ describe("an edit of one part of a user's line", () => {
   });
 });
 
+describe('a member that has lost only its nodes.conf', () => {
+  function alone(): Site {
+    const site = new Site({ spares: 1, aclFiles: [0, 1, 2, 3].map(() => fileOf(SHOP)) });
+    order(site, 'CLUSTER SETTINGS STORE');
+    order(site, 'ACL DELUSER shop');
+    site.nodes[2].kill();
+    for (const name of ['/nodes.conf', '/nodes.conf.bak']) site.nodes[2].disk.files.delete(name);
+    site.nodes[2].start();
+    site.advance(100);
+    expect(site.field(2, 'cluster_known_nodes')).toBe('1');
+    return site;
+  }
+
+  it('does not take a deleted user from its old file, at any start', () => {
+    const site = alone();
+    expect(site.run(2, 'ACL USERS')).toEqual(['default']);
+    site.advance(SETTLE_MS);
+    restart(site, undefined, 2);
+    expect(site.run(2, 'ACL USERS')).toEqual(['default']);
+  });
+
+  it('does not delete that user in another cluster', () => {
+    const site = alone();
+    site.run(3, 'CLUSTER ADDSLOTS 0');
+    site.advance(SETTLE_MS);
+    site.run(2, `CLUSTER MEET ${site.nodes[3].address} ${site.nodes[3].port}`);
+    site.advance(2 * SETTLE_MS);
+    expect(site.field(3, 'cluster_known_nodes')).toBe('2');
+    expect(site.run(3, 'ACL USERS')).toEqual(['default', 'shop']);
+  });
+});
+
 describe('an ACL file beside requirepass', () => {
   const fileWith = (password: string) => `user default on >${password} ~* &* +@all\n`;
   const warnings = (site: Site) => site.lines.filter((line) => line.includes('has no effect'));

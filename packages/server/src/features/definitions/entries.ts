@@ -208,14 +208,23 @@ export class EntryTable {
   /** The node is a member of a cluster: dates what it has adopted. */
   join(nowMs: number): void {
     for (const { name, text, changedMs } of this.all()) {
-      if (changedMs === UNJOINED) this.#create(name, text, ADOPTED, -nowMs);
+      if (changedMs !== UNJOINED) continue;
+      if (text === null) this.adopt(new Map([[name, null]]));
+      else this.#create(name, text, ADOPTED, -nowMs);
     }
   }
 
-  /** The node is in no cluster. It keeps its definitions, but must not change or delete those of the next cluster that it joins. */
-  leave(): void {
+  /**
+   * The node is in no cluster. It keeps its definitions, but must not change or delete those of the next cluster that it joins.
+   * With `keepsDeletions` their markers stay until {@link join}, so that the node's old flags bring nothing back meanwhile.
+   */
+  leave(keepsDeletions = false): void {
     const joined = this.all().filter(({ changedMs }) => changedMs !== UNJOINED);
     this.adopt(new Map(joined.map(({ name, text }) => [name, text])));
+    if (!keepsDeletions) return;
+    for (const { name, text } of joined) {
+      if (text === null) this.#create(name, null, ADOPTED, UNJOINED);
+    }
   }
 
   /** Takes the entries that win against those here. */

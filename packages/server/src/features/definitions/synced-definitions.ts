@@ -224,11 +224,13 @@ export class SyncedDefinitions implements SharedDefinitions {
 
   /** To be called when the node may have joined or left a cluster. */
   followMembership(): void {
-    const { membership } = this.#parts;
-    const { isAlone } = membership;
+    const { kind, membership } = this.#parts;
+    const { isAlone, isLatecomer } = membership;
     if (isAlone === this.#wasAlone) return;
+    // A member that starts alone has lost its nodes.conf. Nobody has reset it, so its revocations hold.
+    const hasLostTable = this.#wasAlone === null && isLatecomer === true;
     this.#wasAlone = isAlone;
-    if (isAlone) this.table.leave();
+    if (isAlone) this.table.leave(hasLostTable && kind === 'users');
     else this.table.join(this.#adoptionMs());
   }
 
