@@ -167,13 +167,14 @@ export class StateFinder {
   }
 
   #note(words: readonly string[]): void {
-    const [time, slots, mark] = words;
+    const [time, slots, mark, nextMark] = words;
     if (!this.#isInBase && !this.#isInTransaction) {
       const nextMs = Number(time);
       const jumpedFromMs = timeOfMark(mark, NOTE_MARKS.jumpedFrom);
       const ending = mark === undefined ? 'note' : jumpedFromMs === null ? 'takeover' : 'jump';
       const nextSlots = slots === undefined ? null : parseNoteSlots(slots);
-      this.#close({ ending, toMs: jumpedFromMs ?? nextMs, nextMs, nextSlots });
+      const toMs = jumpedFromMs ?? timeOfMark(nextMark, NOTE_MARKS.jumpedFrom) ?? nextMs;
+      this.#close({ ending, toMs, nextMs, nextSlots });
     }
     this.#hasNoteSinceSeal = true;
     this.#hasWriteSinceNote = this.#isInBase;

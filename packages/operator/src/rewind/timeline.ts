@@ -19,7 +19,7 @@ export interface Position {
 export interface Jump {
   readonly fromMs: number;
   readonly toMs: number;
-  /** The primary has measured it. Otherwise two notes are out of order, and the jump may have been larger. */
+  /** The primary has measured it. Otherwise a successor has estimated it, or two notes are out of order, and the jump may have been larger. */
   readonly isMeasured: boolean;
   /** The data at the jump. */
   readonly position: Position;
@@ -53,8 +53,9 @@ export class Timeline {
     }
     const position = { state, jumpCount: this.jumps.length };
     const isMeasured = state.ending === 'jump';
-    if (isMeasured || state.nextMs < state.noteMs) {
-      const fromMs = isMeasured ? state.toMs : state.noteMs;
+    const isNoted = isMeasured || (state.ending === 'takeover' && state.nextMs < state.toMs);
+    if (isNoted || state.nextMs < state.noteMs) {
+      const fromMs = isNoted ? state.toMs : state.noteMs;
       this.jumps.push({ fromMs, toMs: state.nextMs, isMeasured, position });
     }
     this.#last = position;

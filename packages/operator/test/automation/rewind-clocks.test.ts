@@ -293,6 +293,26 @@ it('a failover to a clock that is an hour ahead, and back after a pause in the w
   expect(choices(site, { atMs: shown.atMs - HOUR }).map(valueAt)).toEqual(['early', 'meant']);
 });
 
+it.each([
+  { pauseMs: 1000, isMeasured: true },
+  { pauseMs: 9000, isMeasured: true },
+  { pauseMs: 9000, isMeasured: false },
+])('a fast clock shows times after its last write, until its failover: %o', (scene) => {
+  const { site, write, jump, clock, primary, valueAt } = store();
+  const other = (primary() + 1) % 3;
+  write('early');
+  if (scene.isMeasured) jump(6000);
+  else jump(-6000, [other, (other + 1) % 3]);
+  write('fast');
+  site.servers.advance(scene.pauseMs);
+  const atMs = clock() - 100;
+  failOver(site, other);
+  site.servers.advance(atMs - 500 - clock());
+  write('successor');
+  site.servers.advance(8000);
+  expect(choices(site, { atMs }).map(valueAt)).toEqual(['fast', 'successor']);
+});
+
 it('the list has one flush of two shards whose clocks differ, as two positions', () => {
   const { site, write, jump } = store(2);
   const keys = [keyForSlot(0), keyForSlot(16_383)];

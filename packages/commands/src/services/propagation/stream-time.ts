@@ -31,6 +31,8 @@ export class StreamTime {
   #steadySinceMs: number | null = null;
   /** The wall clock minus the monotonic one, when this process has compared them last. */
   #offsetMs = 0;
+  /** The same for the clock that has given the last note. A note that has come late makes it too low, never too high. */
+  #noteOffsetMs: number | null = null;
   /** The slots of the last note if this process has written it, and no write has lacked a note since. */
   #ownSlots: SlotSet | null = null;
 
@@ -47,6 +49,7 @@ export class StreamTime {
   /** Takes the text of a snapshot. */
   set(text: string): void {
     this.#steadySinceMs = null;
+    this.#noteOffsetMs = null;
     this.#slotsText = '';
     this.#ownSlots = null;
     if (text !== '') this.#take(text.split(' '));
@@ -57,8 +60,10 @@ export class StreamTime {
     this.#take(latin1Of(note, 1).split(' ').slice(1));
   }
 
-  #take([time, slots = this.#slotsText, mark]: readonly string[]): void {
-    this.#advance(Number(time), timeOfMark(mark, NOTE_MARKS.jumpedFrom) !== null);
+  #take([time, slots = this.#slotsText, mark, nextMark]: readonly string[]): void {
+    this.#advance(Number(time), timeOfMark(nextMark ?? mark, NOTE_MARKS.jumpedFrom) !== null);
+    const monotonicMs = this.#monotonicMs();
+    this.#noteOffsetMs = monotonicMs === null ? null : this.#timeMs - monotonicMs;
     this.#steadySinceMs = timeOfMark(mark, NOTE_MARKS.steadySince) ?? this.#steadySinceMs;
     this.#slotsText = slots;
     this.#ownSlots = null;
@@ -68,6 +73,18 @@ export class StreamTime {
     if (hasJumped || timeMs < this.#timeMs || this.#steadySinceMs === null)
       this.#steadySinceMs = timeMs;
     this.#timeMs = timeMs;
+  }
+
+  #monotonicMs(): number | null {
+    const { clock } = this.#server.ports;
+    return clock.offsetMs === undefined ? null : clock.wallMs() - clock.offsetMs();
+  }
+
+  /** The clock of a former primary has gone on after its last note. This is the least by which it is ahead. 0 for drift. */
+  #leadMs(): number {
+    if (this.#ownSlots !== null || this.#noteOffsetMs === null) return 0;
+    const leadMs = Math.floor(this.#noteOffsetMs - (this.#server.ports.clock.offsetMs?.() ?? 0));
+    return leadMs >= CLOCK_JUMP_MS_MIN ? leadMs : 0;
   }
 
   /** How far the wall clock has jumped since the last comparison. 0 for drift. */
@@ -91,15 +108,19 @@ export class StreamTime {
     if (nowMs === this.#timeMs && own !== null) return null;
     const slots = this.#wholeSlots();
     const jumpMs = this.#jumpMs();
+    const leadMs = this.#leadMs();
     this.#offsetMs += jumpMs;
-    this.#advance(nowMs, jumpMs !== 0);
+    this.#noteOffsetMs = this.#offsetMs;
+    this.#advance(nowMs, jumpMs !== 0 || leadMs !== 0);
     this.#ownSlots = slots;
     if (own !== null && jumpMs === 0 && (own === slots || own.equals(slots)))
       return this.#echo(String(nowMs));
     this.#slotsText = formatNoteSlots(slots);
     const words = `${nowMs} ${this.#slotsText}`;
     if (jumpMs !== 0) return this.#echo(`${words} ${NOTE_MARKS.jumpedFrom}${nowMs - jumpMs}`);
-    return this.#echo(own === null ? `${words} ${NOTE_MARKS.newPrimary}` : words);
+    if (own !== null) return this.#echo(words);
+    const former = leadMs === 0 ? '' : ` ${NOTE_MARKS.jumpedFrom}${nowMs + leadMs}`;
+    return this.#echo(`${words} ${NOTE_MARKS.newPrimary}${former}`);
   }
 
   /** A shard without writes has to note a change of its slots, and a jump of its clock, too. One that has never had a write stays blank. */
@@ -107,7 +128,7 @@ export class StreamTime {
     const { ports, settings, availability } = this.#server;
     if (!settings.keepsHistory || availability.isReplica || this.#slotsText === '') return null;
     const slots = this.#wholeSlots();
-    const hasJumped = this.#jumpMs() !== 0;
+    const hasJumped = this.#jumpMs() !== 0 || this.#leadMs() !== 0;
     const isNoted = slots === this.#ownSlots || formatNoteSlots(slots) === this.#slotsText;
     if (slots.count === 0 || (isNoted && !hasJumped)) return null;
     return ports.cluster?.serves(slots.first, true) ? this.due() : null;
