@@ -1,30 +1,13 @@
 // What changes nothing costs no disk: fsyncs on each node, and bytes of the files and of the stream.
 
-import { ReplyError } from '@slotmesh/resp';
 import { expect, it, vi } from 'vitest';
-import { costsOf, shardWithHistory } from './support/disk-costs.ts';
+import { COUNT, repeat, shardWithHistory } from './support/disk-costs.ts';
 import { type DurableScene, heard } from './support/durable-messages.ts';
 
-const COUNT = 40;
 /** A file follows the offset of the stream once a second, with a seal. */
 const SEAL_BYTES_MAX = 150;
 const PUBLISHES = "redis.call('PUBLISH',KEYS[1],'text')";
 const READS = "return(redis.call('GET',KEYS[1]))";
-
-/** Runs the commands `COUNT` times, each time in another millisecond. */
-function repeat(scene: DurableScene, lines: string[]) {
-  const client = scene.connect();
-  const run = () => {
-    for (const line of lines)
-      expect(client.call(...line.split(' '))).not.toBeInstanceOf(ReplyError);
-    scene.cluster.advance(1);
-  };
-  run();
-  scene.cluster.advance(3000);
-  return costsOf(scene, () => {
-    for (let i = 0; i < COUNT; i++) run();
-  });
-}
 
 function expectNoDisk(scene: DurableScene, lines: string[], streamBytesMax: number): void {
   const { fsyncs, fileBytes, streamBytes, elapsedMs } = repeat(scene, lines);
