@@ -11,12 +11,12 @@ import {
   takeTurns,
 } from '../../../scripts/bench/rounds.ts';
 import { type BenchOptions, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import { until } from '../../../scripts/testing/eventually.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
-import { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
+import type { ServerProcess } from '../../../scripts/testing/servers/server-process.ts';
 import { endAll } from '../test/support/program.ts';
 import { askAt, logIn, PASSWORD, RecommendedSetup } from '../test/support/recommended-setup.ts';
+import { startValkey } from './support/valkey-shard.ts';
 
 const KEYS = 50_000;
 const CACHED_KEYS = 5000;
@@ -52,27 +52,6 @@ export async function run({ quick, only = [] }: BenchOptions): Promise<void> {
     }
   }
   table(rows);
-}
-
-async function startValkey(peers: ServerProcess[], hasFile: boolean): Promise<void> {
-  const flags = [
-    '--cluster-enabled',
-    'no',
-    '--repl-diskless-sync-delay',
-    '0',
-    '--masterauth',
-    PASSWORD,
-  ];
-  if (hasFile) flags.push('--appendonly', 'yes', '--appendfsync', 'always');
-  for (let i = 0; i < 3; i++) peers.push(await ServerProcess.start(VALKEY_9, flags));
-  const [primary, ...replicas] = peers;
-  await primary.call('CONFIG', 'SET', 'requirepass', PASSWORD);
-  for (const replica of replicas) {
-    await replica.call('REPLICAOF', '127.0.0.1', primary.port);
-    await until('the replica follows', async () =>
-      (await replica.text('INFO', 'replication')).includes('link_status:up'),
-    );
-  }
 }
 
 async function measure(

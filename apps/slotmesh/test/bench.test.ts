@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { quickOutput } from '../../../scripts/testing/quick-output.ts';
 import { run } from '../bench/embedded.bench.ts';
+import { run as runKinds } from '../bench/kinds.bench.ts';
 import { run as runRecommended } from '../bench/recommended.bench.ts';
 import { run as runRest } from '../bench/rest.bench.ts';
 import { run as runRestore } from '../bench/restore.bench.ts';
@@ -27,5 +28,17 @@ describeWithNewerServers('the benchmark of the recommended setups', () => {
   it('prints a row per load, and the pause of a crash', async () => {
     const output = await quickOutput((options) => runRecommended({ ...options, only: ['cache'] }));
     expect(output.match(/^cache +\S.* \d+/gm)).toHaveLength(8);
+  });
+}, [VALKEY_9]);
+
+describeWithNewerServers('the benchmark of the kinds of commands', () => {
+  it('prints a row for a kind and each of its pairs, with their counts', async () => {
+    const output = await quickOutput(runKinds, ['store', '(^|/)write(/|$)']);
+    expect(output.match(/^store +small +\S+ +\d/gm)).toHaveLength(14);
+    expect(output.match(/^store +large +\S+ +\d/gm)).toHaveLength(14);
+    const [fsyncs, streamBytes] = /^store +large +write .*/m.exec(output)![0].split(/ +/).slice(-4);
+    expect(Number(fsyncs)).toBeGreaterThan(0);
+    expect(Number(streamBytes)).toBeGreaterThan(100_000);
+    expect(output).toMatch(/\d+ of 28 rows are below 0.15 .* \d+ of 26 pairs/);
   });
 }, [VALKEY_9]);

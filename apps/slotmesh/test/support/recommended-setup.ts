@@ -31,6 +31,8 @@ export class RecommendedSetup {
   readonly nodes: Program[] = [];
   ports: number[] = [];
   proxyPort = 0;
+  /** The environment of the nodes that start from here on. */
+  nodeEnv = process.env;
   readonly #directory: string;
   readonly #flags: readonly string[];
 
@@ -67,7 +69,8 @@ export class RecommendedSetup {
     mkdirSync(join(directory, `data-${i}`), { recursive: true });
     const line = `--join ${this.#addresses} --dir data-${i} --pass-file password --memory-limit 1gb --bind 127.0.0.1 --port ${this.ports[i]}`;
     const secret = ['--slotmesh-secret-file', join(directory, 'secret')];
-    this.nodes[i] = new Program(directory, ...line.split(' '), ...secret, ...this.#flags);
+    const place = { directory, env: this.nodeEnv };
+    this.nodes[i] = new Program(place, ...line.split(' '), ...secret, ...this.#flags);
   }
 
   /** The index of the primary, once it leads with all of these nodes and no other. */

@@ -1,0 +1,119 @@
+// One turn of load: lanes repeat some kinds of commands in the pipeline of one new ioredis connection.
+
+import { Redis } from 'ioredis';
+import { PASSWORD } from '../../test/support/recommended-setup.ts';
+import { type Kind, type Lane, prepare } from './command-kinds.ts';
+
+/** A turn that takes this much longer than planned has lost a reply. */
+const OVERTIME_MS_MAX = 30_000;
+
+/** Totals of a server since its start, or what one operation adds to them. */
+export interface Counts {
+  readonly fsyncs: number;
+  readonly streamBytes: number;
+  readonly connections: number;
+}
+
+export interface Target {
+  readonly port: number;
+  /** Runs before a turn, outside its time. */
+  before?(kinds: readonly Kind[]): Promise<unknown>;
+  /** Runs after a turn, outside its time, on the turn's connection. */
+  after?(redis: Redis): Promise<unknown>;
+  counts?(): Promise<Counts>;
+}
+
+export interface Size {
+  readonly name: string;
+  readonly value: Buffer;
+  readonly laneCount: number;
+}
+
+/** An operation runs each of the turn's kinds once. */
+export interface Turn extends Counts {
+  readonly perSecond: number;
+}
+
+const NO_COUNTS: Counts = { fsyncs: 0, streamBytes: 0, connections: 0 };
+
+/** Gives each turn its own channel, because a server may still count the subscriber of the previous turn. */
+let turnCount = 0;
+
+export function fill({ port }: Target, { laneCount, value }: Size): Promise<void> {
+  return withClients(port, 0, async (open) => prepare(await open(), laneCount, value));
+}
+
+/** Rejects after a wrong reply, an error, a lost connection or a missing reply. */
+export function takeTurn(
+  target: Target,
+  kinds: readonly Kind[],
+  size: Size,
+  durationMs: number,
+): Promise<Turn> {
+  return withClients(target.port, durationMs, async (open) => {
+    await target.before?.(kinds);
+    const redis = await open();
+    const channel = `news:${turnCount++}`;
+    const waiting: ((message: Buffer) => void)[] = [];
+    if (kinds.some((kind) => kind.needsSubscriber)) {
+      const subscriber = await open();
+      subscriber.on('messageBuffer', (_, message) => waiting.shift()?.(message));
+      await subscriber.subscribe(channel);
+    }
+    const nextMessage = () => new Promise<Buffer>((resolve) => waiting.push(resolve));
+    const lanes = Array.from(
+      { length: size.laneCount },
+      (_, id): Lane => ({ redis, id, value: size.value, channel, nextMessage }),
+    );
+    const operate = (lane: Lane) => Promise.all(kinds.map((kind) => kind.run(lane)));
+    // The first operations may open links to the nodes. Only the steady load counts.
+    await Promise.all(lanes.map(operate));
+
+    const before = (await target.counts?.()) ?? NO_COUNTS;
+    const startMs = performance.now();
+    let operations = 0;
+    await Promise.all(
+      lanes.map(async (lane) => {
+        do {
+          await operate(lane);
+          operations++;
+        } while (performance.now() - startMs < durationMs);
+      }),
+    );
+    const perSecond = (1000 * operations) / (performance.now() - startMs);
+    const after = (await target.counts?.()) ?? NO_COUNTS;
+    await target.after?.(redis);
+    const each = (name: keyof Counts) => (after[name] - before[name]) / operations;
+    return {
+      perSecond,
+      fsyncs: each('fsyncs'),
+      streamBytes: each('streamBytes'),
+      connections: each('connections'),
+    };
+  });
+}
+
+/** ioredis would hide a lost connection: it reconnects and sends its commands again. Here the loss fails the work. */
+async function withClients<Result>(
+  port: number,
+  plannedMs: number,
+  work: (open: () => Promise<Redis>) => Promise<Result>,
+): Promise<Result> {
+  const clients: Redis[] = [];
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    return await new Promise<Result>((resolve, reject) => {
+      timer = setTimeout(reject, plannedMs + OVERTIME_MS_MAX, new Error('a reply is missing'));
+      const open = (): Promise<Redis> => {
+        const client = new Redis({ host: '127.0.0.1', port, password: PASSWORD });
+        clients.push(client);
+        client.on('error', reject).on('close', () => reject(new Error('the connection closed')));
+        return new Promise((ready) => client.once('ready', () => ready(client)));
+      };
+      work(open).then(resolve, reject);
+    });
+  } finally {
+    clearTimeout(timer);
+    for (const client of clients) client.disconnect();
+  }
+}
