@@ -1,6 +1,7 @@
 // The rules that grant permissions: for commands, keys, channels and databases. A user's root permissions and each of its selectors have them.
 
 import { PATTERN_BYTES_MAX } from '@slotmesh/glob';
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
 import { type CommandCatalog, READ, WRITE } from './command-catalog.ts';
 import { AclError, badRule } from './errors.ts';
 import { isOneWord, lowerCase } from './text.ts';
@@ -12,9 +13,9 @@ export interface Grants {
   /** In lower case, without the rules that a later one has replaced: `+@read`, `-config|set`, `+select|0`. */
   commandRules: Set<string>;
   /** READ and WRITE by pattern; null: all keys. */
-  keys: Map<string, number> | null;
+  keys: TextMap<number> | null;
   /** Null: all channels. */
-  channels: Set<string> | null;
+  channels: TextSet | null;
   /** In ascending order; null: all databases. */
   databases: readonly number[] | null;
 }
@@ -33,11 +34,11 @@ const MISSING_FEATURES =
   /^(@(search|timeseries|cuckoo|cms|topk|tdigest|array)|(_?ft|ts|cf|cms|topk|tdigest)\.\w+)$/;
 
 export function noGrants({ allChannelsByDefault }: RuleContext): Grants {
-  const channels = allChannelsByDefault ? null : new Set<string>();
+  const channels = allChannelsByDefault ? null : new TextSet();
   return {
     allCommands: false,
     commandRules: new Set(),
-    keys: new Map(),
+    keys: new TextMap(),
     channels,
     databases: null,
   };
@@ -49,8 +50,8 @@ export function copyOfGrants(grants: Readonly<Grants>): Grants {
   return {
     ...grants,
     commandRules,
-    keys: keys && new Map(keys),
-    channels: channels && new Set(channels),
+    keys: keys && new TextMap(keys),
+    channels: channels && new TextSet(channels),
   };
 }
 
@@ -58,10 +59,10 @@ export function copyOfGrants(grants: Readonly<Grants>): Grants {
 const WORDS: ReadonlyMap<string, () => Partial<Grants>> = new Map<string, () => Partial<Grants>>([
   ['allkeys', () => ({ keys: null })],
   ['~*', () => ({ keys: null })],
-  ['resetkeys', () => ({ keys: new Map() })],
+  ['resetkeys', () => ({ keys: new TextMap() })],
   ['allchannels', () => ({ channels: null })],
   ['&*', () => ({ channels: null })],
-  ['resetchannels', () => ({ channels: new Set() })],
+  ['resetchannels', () => ({ channels: new TextSet() })],
   ['alldbs', () => ({ databases: null })],
   ['resetdbs', () => ({ databases: [] })],
   ['allcommands', () => ({ allCommands: true, commandRules: new Set() })],

@@ -1,6 +1,7 @@
 // The ACL file: the lines of ACL LIST. Unlike redis.conf it has no quoting, so a word is any bytes but white space.
 
 import { decodeText, encodeText, statementsOf } from '@slotmesh/conf-file';
+import { TextMap } from '@slotmesh/machine/internal';
 import { latin1 } from '@slotmesh/resp';
 import { latin1Bytes } from '@slotmesh/resp/internal';
 import { AclError } from './errors.ts';
@@ -33,7 +34,7 @@ export function parseAclFile(
     new AclError('BAD_FILE', `${fileName} needs more than the memory budget of ${bytesMax} bytes`);
   if (bytes.length * FILE_COPIES > bytesMax) throw tooLarge();
   let leftBytes = bytesMax;
-  const found = new Map<string, User>();
+  const found = new TextMap<User>();
   const problems: string[] = [];
   for (const { number, text } of statementsOf(decodeText(bytes))) {
     const line = latin1(encodeText(text));

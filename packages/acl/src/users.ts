@@ -1,7 +1,7 @@
 // The users of one server.
 
 import type { CommandTable } from '@slotmesh/command-table';
-import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
+import { type OptionRules, option, readOptions, TextMap } from '@slotmesh/machine/internal';
 import { type CommandCatalog, catalogOf } from './command-catalog.ts';
 import { AclError } from './errors.ts';
 import { hashOf, includesHash } from './passwords.ts';
@@ -44,7 +44,7 @@ export class Users {
   readonly #options: UsersOptions;
   readonly #listeners: ((changes: readonly UserChange[]) => void)[] = [];
   readonly #guards: ((changes: readonly UserChange[]) => string | null)[] = [];
-  readonly #byName = new Map<string, User>();
+  readonly #byName = new TextMap<User>();
 
   /** `table` has the true names of the commands: rules ignore `rename-command`. */
   constructor(table: CommandTable, options: UsersOptions = {}) {
@@ -121,9 +121,7 @@ export class Users {
 
   /** ACL LOAD: takes these users in place of all. If `default` is not among them, it needs no password and may do everything. */
   replaceAll(users: readonly User[]): void {
-    const next = new Map<string, User | null>(
-      Array.from(this.#byName.keys(), (name) => [name, null]),
-    );
+    const next = new TextMap<User | null>(Array.from(this.#byName.keys(), (name) => [name, null]));
     next.set(DEFAULT_USER, this.openDefault);
     for (const user of users) next.set(user.name, user);
     this.#apply(Array.from(next, ([name, user]) => ({ name, user })));

@@ -4,6 +4,8 @@
 // follows. So a place in a program remembers the list that it has met and where its name is in it, and finds the field of the next
 // table without a search. Tables with computed keys have a list of their own.
 
+import { isLongKey, LongKeys } from './long-keys.ts';
+
 /** Up to this number of keys a search through all is faster than an index. */
 const SEARCHED_MAX = 16;
 /** Longer lists are not shared. */
@@ -20,6 +22,8 @@ export class KeyList {
   /** How many keys are numbers. */
   numbers = 0;
   #places: Map<unknown, number> | null = null;
+  /** The part of the index that has the long keys. */
+  #longKeys: LongKeys | null = null;
   /** The key that was searched for last: a program often changes the value that it has just read. */
   #latest: unknown = undefined;
   #latestPlace = -1;
@@ -74,14 +78,17 @@ export class KeyList {
 
   #search(key: unknown): number {
     const { names } = this;
-    if (names.length > SEARCHED_MAX) return (this.#places ?? this.#buildIndex()).get(key) ?? -1;
+    if (names.length > SEARCHED_MAX) {
+      const places = this.#places ?? this.#buildIndex();
+      return (isLongKey(key) ? this.#longKeys?.placeOf(key) : places.get(key)) ?? -1;
+    }
     return typeof key === 'string' ? indexOfText(names, key) : names.indexOf(key);
   }
 
   /** Adds a new key to a list that is not shared. */
   add(key: unknown): void {
     const place = this.names.length;
-    this.#places?.set(key, place);
+    if (this.#places !== null) this.#index(this.#places, key, place);
     this.#latest = key;
     this.#latestPlace = place;
     this.names.push(key);
@@ -100,10 +107,17 @@ export class KeyList {
   #buildIndex(): Map<unknown, number> {
     const places = new Map<unknown, number>();
     this.names.forEach((key, place) => {
-      if (key !== null) places.set(key, place);
+      if (key !== null) this.#index(places, key, place);
     });
     this.#places = places;
     return places;
+  }
+
+  #index(places: Map<unknown, number>, key: unknown, place: number): void {
+    if (isLongKey(key)) {
+      this.#longKeys ??= new LongKeys();
+      this.#longKeys.add(key, place);
+    } else places.set(key, place);
   }
 }
 

@@ -3,6 +3,7 @@
 //
 // So a table that has had a hole carries this model of the two parts. It holds no values. Other tables have one border, and need none.
 
+import { isLongKey, LongKeys } from './long-keys.ts';
 import { charge, requireRoom } from './runtime/memory.ts';
 
 /** The C runtime keeps no greater key in an array part. */
@@ -24,6 +25,8 @@ export class TableLayout {
   /** The key at each place of the hash part. A key keeps its place when its value becomes nil, until another key needs that place. */
   #places: unknown[] = [];
   readonly #hashed = new Set<unknown>();
+  /** Long keys are here instead. A key can move, so only its presence counts. */
+  #longKeys: LongKeys | null = null;
   /** No place from here on is free. */
   #freeBelow = 0;
 
@@ -60,7 +63,7 @@ export class TableLayout {
 
   /** To be called before a key is assigned to. A new key takes a place even if its value is nil. */
   assign(key: unknown): void {
-    if (this.#isInArray(key) || this.#hashed.has(key)) return;
+    if (this.#isInArray(key) || this.#isHashed(key)) return;
     if (this.#place(key)) return;
     this.#resize(key);
     this.assign(key);
@@ -77,6 +80,10 @@ export class TableLayout {
   /** Those with a value, in the order in which they get new places. */
   #hashedKeys(): unknown[] {
     return this.#places.filter((key) => key !== undefined && this.has(key)).reverse();
+  }
+
+  #isHashed(key: unknown): boolean {
+    return isLongKey(key) ? (this.#longKeys?.placeOf(key) ?? -1) >= 0 : this.#hashed.has(key);
   }
 
   #isInArray(key: unknown): boolean {
@@ -96,9 +103,13 @@ export class TableLayout {
       // A key stays only at its own home.
       if (homeOf(other, places.length) === place) place = this.#freeBelow;
       else places[this.#freeBelow] = other;
-    } else this.#hashed.delete(other);
+    } else if (isLongKey(other)) this.#longKeys?.delete(other);
+    else this.#hashed.delete(other);
     places[place] = key;
-    this.#hashed.add(key);
+    if (isLongKey(key)) {
+      this.#longKeys ??= new LongKeys();
+      this.#longKeys.add(key, place);
+    } else this.#hashed.add(key);
     return true;
   }
 
@@ -128,6 +139,7 @@ export class TableLayout {
     if (size > this.#places.length) charge((size - this.#places.length) * PLACE_BYTES);
     this.#places = new Array(size).fill(undefined);
     if (this.#hashed.size > 0) this.#hashed.clear();
+    this.#longKeys = null;
     this.#freeBelow = size;
     for (const key of keys) if (!this.#isInArray(key)) this.#place(key);
   }

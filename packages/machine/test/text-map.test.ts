@@ -19,7 +19,9 @@ it('behaves as a native Map, also for long texts with equal hashes', () => {
           if (name === 'clear') map.clear();
           const order = Array.from(map.keys(), (text) => TEXTS.indexOf(text));
           const found = TEXTS.map((text) => [map.has(text), map.get(text)]);
-          return [wasThere, map.size, order, [...map.values()], found];
+          const pairs = Array.from(map, ([text, value]) => [TEXTS.indexOf(text), value]);
+          map.forEach((value, text) => void pairs.push([TEXTS.indexOf(text), value]));
+          return [wasThere, map.size, order, [...map.values()], found, pairs];
         }),
       );
       expect(ours).toEqual(native);
@@ -33,4 +35,21 @@ it('gives V8 no text that it would hash by its length', () => {
   expect(mapWorkOf(() => new Set(texts)).slowSearches).toBe(50);
   expect(mapWorkOf(() => new TextSet(texts)).slowSearches).toBe(0);
   expect([...new TextSet(texts)]).toEqual(texts.slice(0, 25));
+});
+
+it('deletes from a set, and a running iterator sees the changes', () => {
+  const set = new TextSet(TEXTS);
+  const seen: number[] = [];
+  for (const text of set) {
+    seen.push(TEXTS.indexOf(text));
+    if (text !== 'a') continue;
+    expect([set.delete(TEXTS[5]), set.delete(TEXTS[5]), set.has(TEXTS[6])]).toEqual([
+      true,
+      false,
+      true,
+    ]);
+    set.delete(TEXTS[3]);
+    set.add(TEXTS[3]);
+  }
+  expect(seen).toEqual([0, 1, 2, 4, 6, 3]);
 });

@@ -1,6 +1,7 @@
 // Hot path: turns the arguments of a call into the values that its handler has declared; bench in apps/node/bench/bloom.bench.ts.
 
 import { type Argument, CommandError, type NamedArguments } from '@slotmesh/extension';
+import { TextMap } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of, sameBytes } from '../bytes/bytes.ts';
 import { parseDouble } from '../bytes/doubles.ts';
@@ -24,7 +25,7 @@ export class ArgumentCursor {
   at: number;
   /** A key that is named twice is here once, so the handler sees its own changes. */
   readonly keys: OpenKey[] = [];
-  #keysByName: Map<string, OpenKey> | null = null;
+  #keysByName: TextMap<OpenKey> | null = null;
   #heapBytes = 0;
 
   constructor(scope: CallScope, at: number) {
@@ -63,7 +64,9 @@ export class ArgumentCursor {
     if (keys.length >= COMPARED_KEYS_MAX) {
       const name = latin1Of(scope.args, key.argument);
       this.countHeap(KEY_BYTES + name.length);
-      this.#keysByName ??= new Map(keys.map((one) => [latin1Of(scope.args, one.argument), one]));
+      this.#keysByName ??= new TextMap(
+        keys.map((one) => [latin1Of(scope.args, one.argument), one]),
+      );
       this.#keysByName.set(name, key);
     }
     keys.push(key);

@@ -7,6 +7,7 @@ import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/comman
 import { sortPatternsOf } from '@slotmesh/command-table/internal';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { CommandError, type Reply } from '@slotmesh/extension';
+import { TextSet } from '@slotmesh/machine/internal';
 import { formatDouble, latin1 } from '@slotmesh/resp';
 import { latin1Of, printedOf } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
@@ -187,7 +188,7 @@ export class InnerCommands {
   /** The patterns of SORT show their keys only while it runs. An undeclared one is not read, and fails the handler afterwards. */
   #sort({ keys, scope }: ArgumentCursor, command: Command): void {
     const { server } = this.#context;
-    const names = new Set(keys.map(({ argument }) => latin1Of(scope.args, argument)));
+    const names = new TextSet(keys.map(({ argument }) => latin1Of(scope.args, argument)));
     for (const key of keys) key.lendToCommand(command, this.#args, false);
     let isDeclared = true;
     server.mayFollowPattern = (key, length) => {

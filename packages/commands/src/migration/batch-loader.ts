@@ -3,6 +3,7 @@
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { NO_EXPIRY } from '@slotmesh/keyspace';
+import type { TextSet } from '@slotmesh/machine/internal';
 import { RdbError, type RdbRange } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
 import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/slot-migration';
@@ -29,7 +30,7 @@ export interface ArrivingKeys {
   slots: SlotSet;
   keysDone: number;
   /** Keys that the source changes by commands, each as its {@link keyName}. */
-  readonly followed: Set<string>;
+  readonly followed: TextSet;
 }
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);

@@ -1,6 +1,7 @@
 // The names of the keys that a migration has to send again. The latest are a set, so many changes of one key are one entry. When the set
 // is full, its names are moved off the JavaScript heap. A key may then be listed twice, which only costs a second transfer.
 
+import { TextSet } from '@slotmesh/machine/internal';
 import { writeLatin1 } from '@slotmesh/resp';
 import { latin1 } from '../bytes/bytes.ts';
 
@@ -13,10 +14,10 @@ const LENGTH_BYTES = 4;
 export class ChangedKeys {
   /** Bytes of the names that are stored off the heap. */
   spilledBytes = 0;
-  readonly #latest = new Set<string>();
+  readonly #latest = new TextSet();
   #latestBytes = 0;
   /** Kept between calls, because a new iterator would pass all deleted entries again. */
-  #position: Iterator<string, undefined> = this.#latest.values();
+  #position: Iterator<string, undefined> = this.#latest[Symbol.iterator]();
   /** Names, each after its length. The oldest are first. */
   #spilled: DataView[] = [];
   #spilledCount = 0;
@@ -59,7 +60,7 @@ export class ChangedKeys {
     this.#latest.clear();
     this.#latestBytes = 0;
     // An iterator keeps the old tables of its set alive.
-    this.#position = this.#latest.values();
+    this.#position = this.#latest[Symbol.iterator]();
   }
 
   #spill(): void {

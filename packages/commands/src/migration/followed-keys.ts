@@ -12,6 +12,7 @@ import { BufferCell, type Collections, releaseTrees, shareTrees } from '@slotmes
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { copyBytes, type ExpiryTime, HeldValue, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
+import { TextSet } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { KeyBatchWriter } from '@slotmesh/slot-migration';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
@@ -50,10 +51,10 @@ interface Copy {
 
 export class FollowedKeys implements ChangeListener {
   /** Keys that are to be followed from the same moment on. All names are those of {@link keyName}. */
-  readonly waiting: Set<string> = new Set();
+  readonly waiting: TextSet = new TextSet();
   readonly #server: LoadingServer;
   readonly #dropped: (name: string) => void;
-  readonly #names = new Set<string>();
+  readonly #names = new TextSet();
   /** The readers and the command of the first copy. */
   readonly #collections: Collections;
   readonly #command = new LongCommand();

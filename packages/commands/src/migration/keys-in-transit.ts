@@ -6,18 +6,19 @@
 //   - With durable writes, slots are withheld while the shards' records decide about them. All commands on them wait.
 
 import { keySlot, keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
+import { TextSet } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 
 export class KeysInTransit {
   /** As latin1. */
-  readonly #names = new Set<string>();
+  readonly #names = new TextSet();
   #slots = SlotSet.EMPTY;
   /** Held slots that the target may serve already. */
   #granted = SlotSet.EMPTY;
   #withheld = SlotSet.EMPTY;
   /** Keys of held slots that were evicted here, as latin1. The target may still have them. */
-  readonly #evicted = new Set<string>();
+  readonly #evicted = new TextSet();
 
   /** Asked before each command. */
   isEmpty = true;

@@ -3,6 +3,7 @@
 
 import type { Slabs } from '@slotmesh/arena';
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { TextSet } from '@slotmesh/machine/internal';
 import { KeyBatchError } from '@slotmesh/slot-migration';
 import { NO_NODE } from '@slotmesh/topology';
 import type { ClusterPort } from '../ports/cluster-port.ts';
@@ -150,7 +151,7 @@ export class SlotImports implements KeyObserver {
     this.#active.add({
       ...newImportFacts(request.name, request.slots, 'receiving-snapshot', nowMs),
       ...{ sourceId: request.sourceId, targetId: topology.idOf(topology.self) },
-      ...{ session, takeUntilMs: 0, lastBatch: 0, joined: null, followed: new Set<string>() },
+      ...{ session, takeUntilMs: 0, lastBatch: 0, joined: null, followed: new TextSet() },
     });
     this.#moves.shardImports.announce(request, request.sourceId);
     this.#hide();

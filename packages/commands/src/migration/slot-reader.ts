@@ -5,6 +5,7 @@
 import { BufferCell } from '@slotmesh/collections';
 import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, ValueKind } from '@slotmesh/keyspace';
+import { TextSet } from '@slotmesh/machine/internal';
 import { KeyBatchWriter, type SlotSource } from '@slotmesh/slot-migration';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { KeyObserver } from '../services/notifications/key-events.ts';
@@ -60,7 +61,7 @@ export class SlotReader implements SlotSource, KeyObserver {
   /** Slots that were emptied since then. */
   readonly #emptied = new Set<number>();
   /** Large values that were not sent yet, by the same names. */
-  readonly #large = new Set<string>();
+  readonly #large = new TextSet();
   /** Kept between calls, because a new iterator would pass all deleted entries again. */
   #nextLarge: Iterator<string, undefined> | null = null;
   readonly #followed: FollowedKeys;
@@ -188,7 +189,7 @@ export class SlotReader implements SlotSource, KeyObserver {
       return 'change';
     }
     if (this.#large.size > 0 && this.#changed.spilledBytes === 0) {
-      this.#nextLarge ??= this.#large.values();
+      this.#nextLarge ??= this.#large[Symbol.iterator]();
       this.#add(batch, this.#nextLarge.next().value as string, 'firstCopy');
       return 'firstCopy';
     }

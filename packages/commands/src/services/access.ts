@@ -15,6 +15,7 @@ import {
 } from '@slotmesh/acl';
 import type { Command, CommandTable } from '@slotmesh/command-table';
 import type { MemoryBudget } from '@slotmesh/machine';
+import { TextMap } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
@@ -61,7 +62,7 @@ export class Access {
   /** The client whose command is changing users. It gets its reply before it is closed. */
   #changer: Session | null = null;
   /** The memory of each user, and the sum. */
-  readonly #bytesByName = new Map<string, number>();
+  readonly #bytesByName = new TextMap<number>();
   #bytes = 0;
 
   constructor(server: AccessServer, table: CommandTable) {
@@ -237,7 +238,7 @@ export class Access {
 
   /** Closes the clients of a deleted user, and subscribers that have lost a channel. */
   #updateSessions(changes: readonly UserChange[]): void {
-    const changed = new Map(changes.map(({ name, user }) => [name, user]));
+    const changed = new TextMap(changes.map(({ name, user }) => [name, user]));
     for (const session of this.#server.clients) {
       const user =
         session.isPrimaryLink || session.isProvenNode ? undefined : changed.get(session.user);

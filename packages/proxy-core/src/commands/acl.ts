@@ -1,6 +1,7 @@
 // ACL. Each node may have its own users, so a change goes to all of them.
 
 import type { AclLogEntry } from '@slotmesh/acl';
+import { TextSet } from '@slotmesh/machine/internal';
 import { type Arguments, type Reply, ReplyError, ReplyWriter } from '@slotmesh/resp';
 import { fieldsOf, losslessBytesOf } from '@slotmesh/resp/internal';
 import { integerAt, losslessTextAt, wordAt } from '../protocol/arguments.ts';
@@ -41,11 +42,11 @@ export const ACL_RULES: CommandRules = {
 };
 
 /** Missing for ACL LOAD, which may change any user. */
-function changedNames(args: Arguments): Set<string> | undefined {
+function changedNames(args: Arguments): TextSet | undefined {
   const subcommand = wordAt(args, 1);
   if (subcommand === 'load') return undefined;
   const length = Math.min(args.count - 2, subcommand === 'setuser' ? 1 : args.count);
-  return new Set(Array.from({ length }, (_, i) => losslessTextAt(args, i + 2)));
+  return new TextSet(Array.from({ length }, (_, i) => losslessTextAt(args, i + 2)));
 }
 
 /** The newest entries of the nodes that answer, and of the proxy. The field `node` says which has made an entry. */

@@ -1,5 +1,6 @@
 // The connections to the nodes, in one group for each protocol, login and database that clients use.
 
+import { TextMap } from '@slotmesh/machine/internal';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { type Greeting, greetingFor, type Login } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
@@ -28,7 +29,7 @@ export class Accesses {
   readonly #settings: ProxyCoreSettings;
   #ownLogin: Login;
   #asksForMoved = false;
-  readonly #byKey: Map<string, { key: AccessKey; access: NodeAccess; usedMs: number }> = new Map();
+  readonly #byKey: TextMap<{ key: AccessKey; access: NodeAccess; usedMs: number }> = new TextMap();
 
   constructor(host: LinkHost, settings: ProxyCoreSettings) {
     this.#host = host;

@@ -5,6 +5,7 @@
 // it wakes more clients while the list has elements, and no wake-up can be lost.
 
 import { keySlot } from '@slotmesh/crc16-slots';
+import { TextMap } from '@slotmesh/machine/internal';
 import { encodeCommand, latin1 } from '@slotmesh/resp';
 import { isString } from '../protocol/merge-replies.ts';
 import { delay, startTask, type Task } from '../runtime/task.ts';
@@ -26,7 +27,7 @@ export class ListSignals {
   readonly #host: LinkHost;
   readonly #pool: LinkPool;
   /** By the bytes of the key as text. */
-  readonly #waiting: Map<string, Set<Wake>> = new Map();
+  readonly #waiting: TextMap<Set<Wake>> = new TextMap();
   readonly #callers: Set<PinnedCaller> = new Set();
 
   constructor(host: LinkHost, pool: LinkPool) {

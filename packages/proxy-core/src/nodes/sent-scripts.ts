@@ -3,6 +3,7 @@
 // A script belongs to its user, not to one connection: a pool sends the text on one connection, and the digest on the others.
 
 import { sha1Hex } from '@slotmesh/acl';
+import { TextMap } from '@slotmesh/machine/internal';
 
 /** For each way of sending. Beyond them the least recently used script is forgotten. Valkey keeps 500 of EVAL. */
 const SCRIPTS_MAX = 5_000;
@@ -19,7 +20,7 @@ export interface SentScript {
 
 export class ScriptCache {
   /** The least recently used first. */
-  readonly #byKey: Map<string, SentScript> = new Map();
+  readonly #byKey: TextMap<SentScript> = new TextMap();
   /** Some clients send the text with every call, and comparing is much faster than hashing. */
   readonly #lastByLength: Map<number, SentScript> = new Map();
   #newest: SentScript | null = null;

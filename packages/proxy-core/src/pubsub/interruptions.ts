@@ -1,5 +1,6 @@
 // The subscriptions of one client whose connection to a durable shard has ended or whose slot has moved, and where their messages continue.
 
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
 import { all, type Task, waitFor } from '../runtime/task.ts';
 import { firstError, LinkChanges } from './link-changes.ts';
 import { covers, type MessagePosition } from './message-position.ts';
@@ -16,7 +17,7 @@ const BROKEN_ATTEMPTS_MAX = 10;
 /** Subscriptions that have got their messages up to the same position. */
 interface Interruption {
   readonly position: MessagePosition;
-  readonly keys: Set<string>;
+  readonly keys: TextSet;
   /** How often a node has closed the connection in a resumption, without progress. */
   brokenCount: number;
 }
@@ -24,7 +25,7 @@ interface Interruption {
 export class Interruptions {
   readonly #all = new Set<Interruption>();
   /** By key: the move up to which a shard channel has got all its messages. */
-  readonly #moves = new Map<string, string>();
+  readonly #moves = new TextMap<string>();
 
   get isEmpty(): boolean {
     return this.#all.size === 0;
@@ -58,7 +59,7 @@ export class Interruptions {
     const keys = [...subscriptions].filter(
       (key) => covers(position, key) && isWanted(key) && !this.has(key),
     );
-    if (keys.length > 0) this.#all.add({ position, keys: new Set(keys), brokenCount: 0 });
+    if (keys.length > 0) this.#all.add({ position, keys: new TextSet(keys), brokenCount: 0 });
   }
 
   /** The node has ended a subscription, because it has lost the slot. Without a move, only that shard can continue it. */
@@ -72,7 +73,7 @@ export class Interruptions {
       (one) => one.position.term === position.term && one.position.number === position.number,
     );
     if (same !== undefined) same.keys.add(key);
-    else this.#all.add({ position: { ...position }, keys: new Set([key]), brokenCount: 0 });
+    else this.#all.add({ position: { ...position }, keys: new TextSet([key]), brokenCount: 0 });
   }
 
   /** Begins interrupted subscriptions on a connection. Returns the error, or null. */
@@ -145,7 +146,7 @@ export class Interruptions {
     // The client has got a part of the missed messages.
     const wanted = keys.filter((key) => from.keys.has(key));
     for (const key of wanted) this.delete(key);
-    if (wanted.length > 0) this.#all.add({ position, keys: new Set(wanted), brokenCount: 0 });
+    if (wanted.length > 0) this.#all.add({ position, keys: new TextSet(wanted), brokenCount: 0 });
     return true;
   }
 }

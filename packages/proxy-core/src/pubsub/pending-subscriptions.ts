@@ -8,6 +8,7 @@
 // In the proxy a subscription takes a round trip, and so does each earlier change of that client. If GET and PUBLISH both overtook it,
 // Celery would wait for ever. PUBLISH may come through another proxy, so GET has to wait too.
 
+import { TextMap } from '@slotmesh/machine/internal';
 import { latin1 } from '@slotmesh/resp';
 import type { HostTime } from '../runtime/host.ts';
 import { all, type Task, waitFor } from '../runtime/task.ts';
@@ -41,9 +42,9 @@ export class PendingSubscriptions {
   isInUse = false;
   readonly #time: HostTime;
   /** By the key of the subscription. Keys share a set with one member, so such a set never changes. */
-  readonly #channels: Map<string, Set<Pending>> = new Map();
+  readonly #channels: TextMap<Set<Pending>> = new TextMap();
   /** The same for patterns, by the text before the first wildcard. */
-  readonly #patterns: Map<string, Set<Pending>> = new Map();
+  readonly #patterns: TextMap<Set<Pending>> = new TextMap();
   /** The lengths of those texts, and the longest key, since nothing was pending. */
   readonly #startLengths: Set<number> = new Set();
   #keyLengthMax = 0;
@@ -84,7 +85,7 @@ export class PendingSubscriptions {
 
   #forEach(
     keys: readonly string[],
-    visit: (index: Map<string, Set<Pending>>, text: string) => void,
+    visit: (index: TextMap<Set<Pending>>, text: string) => void,
   ): void {
     for (const key of keys) {
       if (kindOfKey(key) === 'pattern') visit(this.#patterns, literalStartOf(nameOfKey(key)));

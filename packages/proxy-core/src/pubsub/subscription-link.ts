@@ -1,5 +1,6 @@
 // Hot path: per message. A connection to a node for the subscriptions of one client. Messages are passed on as they are.
 
+import { TextSet } from '@slotmesh/machine/internal';
 import { encodeCommand, latin1, ProtocolError } from '@slotmesh/resp';
 import { type ClusterNode, RawReplies } from '@slotmesh/router';
 import { type Greeting, needsNoPassword } from '../nodes/greeting.ts';
@@ -82,7 +83,7 @@ export class SubscriptionLink implements ConnectionHandler {
   node: ClusterNode;
   readonly greeting: Greeting;
   /** The keys of the subscriptions for which the node sends messages. */
-  readonly subscriptions: Set<string> = new Set();
+  readonly subscriptions: TextSet = new TextSet();
   isOpen = true;
   /** Whether the node has ended the connection, or cannot be reached. */
   isFailed = false;

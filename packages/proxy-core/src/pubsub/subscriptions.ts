@@ -12,6 +12,7 @@
 //
 // Only subscriptions that are in doubt are compared, so a change costs what it touches. A regular check looks at their groups alone.
 
+import { TextSet } from '@slotmesh/machine/internal';
 import type { ClusterNode } from '@slotmesh/router';
 import type { Cluster } from '../nodes/cluster.ts';
 import { addressOf } from '../nodes/members.ts';
@@ -77,7 +78,7 @@ export class Subscriptions implements PrimariesWatcher {
   /** Change it through {@link add} and {@link delete}. */
   readonly wanted: WantedSubscriptions;
   /** The keys of subscriptions that may be missing on a node, or left over there. */
-  #doubts: Set<string> = new Set();
+  #doubts: TextSet = new TextSet();
   /** Whether the slots of shard channels may have other owners. */
   #doubtsSlots = false;
   /** By the address of the node. */
@@ -225,7 +226,7 @@ export class Subscriptions implements PrimariesWatcher {
   /** Carries out the plan for the present doubts. After an error they remain. */
   *#settleDoubts(plan: readonly Duty[]): Task<string | null> {
     const doubts = this.#doubts;
-    this.#doubts = new Set();
+    this.#doubts = new TextSet();
     const error = yield* this.#carryOut(plan);
     if (error === null) return null;
     for (const key of this.#doubts) doubts.add(key);

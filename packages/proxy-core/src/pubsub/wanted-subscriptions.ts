@@ -1,6 +1,7 @@
 // The subscriptions that one client wants, in groups that belong on the same nodes. A change of the cluster then concerns whole groups.
 
 import { keySlot } from '@slotmesh/crc16-slots';
+import { TextSet } from '@slotmesh/machine/internal';
 import { latin1Bytes } from '../runtime/bytes.ts';
 import type { ClientMemory } from '../runtime/client-memory.ts';
 import { mayReceiveEvents } from './key-events.ts';
@@ -19,7 +20,7 @@ export const ON_ALL_PRIMARIES = -2;
 const GROUP_BYTES = 256;
 
 export interface Group {
-  readonly keys: Set<string>;
+  readonly keys: TextSet;
   /** The addresses of the nodes for which its subscriptions were planned last. */
   place: string;
 }
@@ -61,7 +62,7 @@ export class WantedSubscriptions {
   /** Returns whether it is new. The caller has made sure that it fits into the budget. */
   add(key: string): boolean {
     const id = groupOf(key);
-    const group = this.groups.get(id) ?? { keys: new Set(), place: '' };
+    const group = this.groups.get(id) ?? { keys: new TextSet(), place: '' };
     if (group.keys.has(key)) return false;
     this.groups.set(id, group);
     group.keys.add(key);

@@ -2,6 +2,7 @@
 //
 // If that connection is lost, or the slot has moved, EXEC answers as if a key had changed: clients then try again.
 
+import { TextMap } from '@slotmesh/machine/internal';
 import { latin1 } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
 import type { SharedCaller } from '../nodes/caller.ts';
@@ -30,7 +31,7 @@ const allowsExists = new WeakMap<NodeAccess, boolean>();
 export class Watch {
   readonly slot: number;
   /** Whether a command of the transaction names it, by the bytes of the key as text. */
-  readonly #keys: Map<string, boolean> = new Map();
+  readonly #keys: TextMap<boolean> = new TextMap();
   #keyLengthMax = 0;
   readonly #memory: ClientMemory;
   #heldBytes = 0;

@@ -3,6 +3,7 @@
 // was revoked at the nodes ends within a second.
 
 import { AclError, AclLog, type User } from '@slotmesh/acl';
+import { TextMap } from '@slotmesh/machine/internal';
 import { encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
 import { losslessArgumentOf } from '@slotmesh/resp/internal';
 import { callSlot } from '../nodes/call-slot.ts';
@@ -25,7 +26,7 @@ export class Accounts {
   readonly #cluster: Cluster;
   readonly #log: Log;
   readonly #patienceMs: number;
-  readonly #byName: Map<string, Account> = new Map();
+  readonly #byName: TextMap<Account> = new TextMap();
   /** Runs only while there is an account. */
   #refreshes: Timer | undefined;
   #lastWarning = '';

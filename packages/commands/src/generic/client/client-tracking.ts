@@ -1,5 +1,6 @@
 // CLIENT TRACKING and what belongs to it: whose reads are remembered, and who is told of changes.
 
+import { TextSet } from '@slotmesh/machine/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of } from '../../bytes/bytes.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
@@ -141,8 +142,8 @@ function prefixConflictOf(
 }
 
 /** Those that begin another one or begin with another one. In sorted order, a prefix is directly followed by all that begin with it. */
-function overlappingPrefixes(prefixes: string[]): Set<string> {
-  const overlapping = new Set<string>();
+function overlappingPrefixes(prefixes: string[]): TextSet {
+  const overlapping = new TextSet();
   let shortest: string | null = null;
   for (const prefix of prefixes.sort()) {
     if (shortest !== null && prefix.startsWith(shortest)) overlapping.add(shortest).add(prefix);

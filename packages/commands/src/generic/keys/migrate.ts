@@ -6,6 +6,7 @@
 import { FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { NO_EXPIRY } from '@slotmesh/keyspace';
+import { TextSet } from '@slotmesh/machine/internal';
 import type { Arguments, CommandArgument, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
@@ -185,7 +186,7 @@ function optionsOf(context: CommandContext, args: Arguments): MigrateOptions | n
 function presentKeys(context: CommandContext, args: Arguments): string[] {
   const found = new FoundKeys();
   findKeys(context.command, args, found);
-  const keys = new Set<string>();
+  const keys = new TextSet();
   for (let i = 0; i < found.count; i++) {
     const at = found.positions[i];
     if (findForRead(context, args, at)) keys.add(latin1Of(args, at));

@@ -2,6 +2,7 @@
 
 import type { LuaFunction } from '@slotmesh/lua';
 import type { MemoryBudget } from '@slotmesh/machine';
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
 
 export interface LibraryFunction {
   readonly name: string;
@@ -28,11 +29,11 @@ const BUDGET_SHARE = 1 / 2;
 export class Libraries {
   /** Grows with each change. */
   changeCount = 0;
-  #libraries = new Map<string, Library>();
-  #functions = new Map<string, LibraryFunction>();
+  #libraries = new TextMap<Library>();
+  #functions = new TextMap<LibraryFunction>();
 
   /** By the same names as the functions. */
-  #owners = new Map<string, Library>();
+  #owners = new TextMap<Library>();
   readonly #budget: MemoryBudget | null;
   #heldBytes = 0;
 
@@ -105,7 +106,7 @@ export class Libraries {
 
   /** Why {@link add} would refuse these libraries; null if it would not. */
   conflictOf(added: readonly Library[], replaces: boolean): string | null {
-    const names = new Set(added.map(({ name }) => name));
+    const names = new TextSet(added.map(({ name }) => name));
     if (!replaces) {
       for (const name of names) {
         if (this.#libraries.has(name)) return `Library ${name} already exists`;

@@ -3,6 +3,7 @@
 // Clients and proxies send FUNCTION commands to each primary, and the cluster may have brought the change there before them. So in such
 // a cluster it is no error to load a library that is there with the same code, or to delete one that has been deleted.
 
+import { TextMap } from '@slotmesh/machine/internal';
 import type { CommandContext } from '../../engine/context.ts';
 import { awaitDefinitions, sharedDefinitions } from '../../engine/definitions.ts';
 import { KEY_LOCKING, ScriptFlag } from '../script-flags.ts';
@@ -51,7 +52,7 @@ export function addLibraries(
     context.error(refusal);
     return false;
   }
-  const changes = new Map<string, string | null>();
+  const changes = new TextMap<string | null>();
   if (policy === 'FLUSH') {
     for (const { name } of libraries) changes.set(name, null);
     for (const name of sharedDefinitions(context, 'functions')?.names ?? [])
@@ -76,7 +77,7 @@ export function deleteLibrary(context: CommandContext, name: string): boolean {
     context.error('ERR Library not found');
     return false;
   }
-  if (!record(context, new Map([[name, null]]))) return false;
+  if (!record(context, new TextMap([[name, null]]))) return false;
   context.dirty = libraries.delete(name);
   return true;
 }

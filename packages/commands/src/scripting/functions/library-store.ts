@@ -1,6 +1,7 @@
 // The libraries of this node as the cluster changes them (`cluster-sync-functions`). Only a primary does that, and it feeds each change
 // like a client's command. So its replicas and its append-only file stay equal to it.
 
+import { TextMap } from '@slotmesh/machine/internal';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { ServerState } from '../../engine/server-state.ts';
 import type { DefinitionStore } from '../../ports/definitions-port.ts';
@@ -24,12 +25,14 @@ export class LibraryStore implements DefinitionStore {
   }
 
   list(): ReadonlyMap<string, string> {
-    return new Map(Array.from(scriptsOf(this.#server).libraries, ({ name, code }) => [name, code]));
+    return new TextMap(
+      Array.from(scriptsOf(this.#server).libraries, ({ name, code }) => [name, code]),
+    );
   }
 
   apply(wanted: ReadonlyMap<string, string | null>): ReadonlyMap<string, string> {
     const { libraries } = scriptsOf(this.#server);
-    const refusals = new Map<string, string>();
+    const refusals = new TextMap<string>();
     // Two sides of a partition may have given one name to functions of different libraries. All primaries choose the same library.
     const chosen = new Libraries();
     chosen.add(

@@ -1,6 +1,7 @@
 // `redis.register_function`, which the code of a library calls once for each of its functions. The errors are those of Valkey 9.1.
 
 import { type LuaFunction, LuaTable, type LuaValue } from '@slotmesh/lua';
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
 import { tableError, toText } from '../redis-table.ts';
 import { scriptFlag } from '../script-flags.ts';
 import { keysOf, textBeforeZero } from '../value-replies.ts';
@@ -24,7 +25,7 @@ export class RegisteredFunctions {
   /** The functions of the library that was loaded last. Returns what is wrong with them as a string. */
   take(): ReadonlyMap<string, LibraryFunction> | string {
     const functions = this.#functions.splice(0);
-    const names = new Set<string>();
+    const names = new TextSet();
     for (const { name } of functions) {
       const refusal = nameRefusal('Function', name);
       if (refusal !== null) return refusal;
@@ -32,7 +33,7 @@ export class RegisteredFunctions {
       names.add(name.toLowerCase());
     }
     if (functions.length === 0) return 'No functions registered';
-    return new Map(functions.map((entry) => [entry.name, entry]));
+    return new TextMap(functions.map((entry) => [entry.name, entry]));
   }
 
   readonly register: LuaFunction = (...args) => {

@@ -6,6 +6,7 @@
 
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import type { MemoryBudget } from '@slotmesh/machine';
+import { TextMap } from '@slotmesh/machine/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1, latin1Bytes } from '../../bytes/bytes.ts';
 import { Doubles, Integers, NONE } from '../../names/columns.ts';
@@ -263,7 +264,7 @@ export class Tracking {
     const { options, prefixes } = session.tracking!;
     const changed = this.#changed;
     const hasOthers = prefixes.size > Number(prefixes.hasEmpty);
-    const keysByPrefix = new Map<string, number[]>();
+    const keysByPrefix = new TextMap<number[]>();
     const gather = (prefix: string | undefined, key: number): void => {
       if (prefix === undefined) return;
       const keys = keysByPrefix.get(prefix);
@@ -282,7 +283,7 @@ export class Tracking {
     this.#sendGathered(session, keysByPrefix);
   }
 
-  #sendGathered(session: Session, keysByPrefix: Map<string, number[]>): void {
+  #sendGathered(session: Session, keysByPrefix: TextMap<number[]>): void {
     if (keysByPrefix.size === 0) return;
     const changed = this.#changed;
     for (const prefix of [...keysByPrefix.keys()].sort()) {

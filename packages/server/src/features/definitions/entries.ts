@@ -11,6 +11,8 @@
 // A changed flag gets a version just above the one that it replaces, without a look at the clock. So it loses against every command
 // that its node had missed.
 
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
+
 export interface Entry {
   readonly name: string;
   /** A character per byte. Null marks a deletion. */
@@ -96,7 +98,7 @@ export class EntryTable {
   revision = 0;
   /** The last revision at which an entry got a weaker version or was taken out. Since then the table has only gained. */
   weakenedRevision = 0;
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new TextMap<Entry>();
   readonly #newId: () => number;
   readonly #isNeverDeleted: boolean;
   readonly #pastOf: PastOf | undefined;
@@ -139,9 +141,9 @@ export class EntryTable {
   }
 
   /** The names that have changed after this revision. Null if that was too long ago. */
-  namesSince(revision: number): Set<string> | null {
+  namesSince(revision: number): TextSet | null {
     const start = this.#changedNames.length - (this.revision - revision);
-    return revision < 0 || start < 0 ? null : new Set(this.#changedNames.slice(start));
+    return revision < 0 || start < 0 ? null : new TextSet(this.#changedNames.slice(start));
   }
 
   /** The entries of those names that have one. */
@@ -209,7 +211,7 @@ export class EntryTable {
   join(nowMs: number): void {
     for (const { name, text, changedMs } of this.all()) {
       if (changedMs !== UNJOINED) continue;
-      if (text === null) this.adopt(new Map([[name, null]]));
+      if (text === null) this.adopt(new TextMap([[name, null]]));
       else this.#create(name, text, ADOPTED, -nowMs);
     }
   }
@@ -220,7 +222,7 @@ export class EntryTable {
    */
   leave(keepsDeletions = false): void {
     const joined = this.all().filter(({ changedMs }) => changedMs !== UNJOINED);
-    this.adopt(new Map(joined.map(({ name, text }) => [name, text])));
+    this.adopt(new TextMap(joined.map(({ name, text }) => [name, text])));
     if (!keepsDeletions) return;
     for (const { name, text } of joined) {
       if (text === null) this.#create(name, null, ADOPTED, UNJOINED);

@@ -6,6 +6,7 @@
 // can leave only the last of these lines incomplete, and nobody was told of that save.
 
 import { crc32 } from '@slotmesh/aof';
+import { TextMap } from '@slotmesh/machine/internal';
 import { type Entry, ID_BYTES } from './entries.ts';
 
 /** See exchange.ts. Digests are those of saved tables. */
@@ -105,7 +106,7 @@ export function parseFile(bytes: Uint8Array): Entry[] | string {
   if (!entries.every(isEntry)) return 'one of its lines is no entry';
   const saves = linesOf(text.slice(bodyEnd)).map(parseChanges);
   if (saves.slice(0, -1).includes(null)) return 'the checksum of an appended line is wrong';
-  const byName = new Map(entries.map((entry) => [entry.name, entry]));
+  const byName = new TextMap(entries.map((entry) => [entry.name, entry]));
   for (const change of saves.flatMap((changes) => changes ?? [])) {
     if (isText(change)) byName.delete(change);
     else byName.set(change.name, change);

@@ -9,6 +9,7 @@
 //
 // The file also has the version that each entry with a past had at the last start: see replaced-values.ts.
 
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { Host, Log } from '../../runtime/host.ts';
 import { StartError } from '../../runtime/start-error.ts';
@@ -52,9 +53,9 @@ export class SavedFlags {
   readonly #log: Log;
   readonly #path: string;
   /** By `KIND NAME`, and by `original KIND NAME` the one value that the node has overwritten. */
-  readonly #values = new Map<string, (string | null)[]>();
+  readonly #values = new TextMap<(string | null)[]>();
   /** By `seen KIND NAME`. */
-  readonly #seen = new Map<string, Version>();
+  readonly #seen = new TextMap<Version>();
   /** The last save has failed. */
   #isBehind = false;
 
@@ -145,7 +146,9 @@ export class SavedFlags {
 
   #names(kind: FlagKind, declared: Declared): string[] {
     const saved = [...this.#values.keys()].filter((key) => key.startsWith(`${kind} `));
-    return [...new Set([...declared.keys(), ...saved.map((key) => key.slice(kind.length + 1))])];
+    return [
+      ...new TextSet([...declared.keys(), ...saved.map((key) => key.slice(kind.length + 1))]),
+    ];
   }
 
   /** Holds the server up, which these rare and small saves may. Returns why it has failed, or null. */

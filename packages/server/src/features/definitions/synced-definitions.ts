@@ -2,6 +2,7 @@
 // has loaded. The table is the truth. A command records its change there first, and the store follows the table whenever it may.
 
 import type { DefinitionKind, DefinitionStore, SharedDefinitions } from '@slotmesh/commands';
+import { TextMap, TextSet } from '@slotmesh/machine/internal';
 import type { HeldReplies } from '../../replies/position-waits.ts';
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { FileFailure, Host, Log } from '../../runtime/host.ts';
@@ -172,7 +173,7 @@ export class SyncedDefinitions implements SharedDefinitions {
   }
 
   #edited(edits: Edits = this.#edits): Changes {
-    const changes = new Map<string, string | null>();
+    const changes = new TextMap<string | null>();
     for (const [name, edit] of edits) {
       const entry = this.table.get(name);
       const text = edit(entry);
@@ -269,8 +270,8 @@ export class SyncedDefinitions implements SharedDefinitions {
     const entries = names === null ? table.all() : table.entriesOf(names);
     const newestFirst = entries.sort((a, b) => compareEntries(b, a));
     const texts = newestFirst.map(({ name, text }) => [name, text] as const);
-    const refusals = store.apply(new Map([...texts, ...this.#edited()]));
-    this.#report(before, list(), new Map([...tooLarge, ...refusals]));
+    const refusals = store.apply(new TextMap([...texts, ...this.#edited()]));
+    this.#report(before, list(), new TextMap([...tooLarge, ...refusals]));
     this.#appliedRevision = table.revision;
     this.#appliedMs = nowMs;
   }
@@ -278,17 +279,17 @@ export class SyncedDefinitions implements SharedDefinitions {
   /** Those for which the store may differ from the table. Null: all. */
   #namesToApply(): string[] | null {
     const changed = this.#parts.store.listOf && this.table.namesSince(this.#appliedRevision);
-    return changed ? [...new Set([...changed, ...this.refusals.keys()])] : null;
+    return changed ? [...new TextSet([...changed, ...this.refusals.keys()])] : null;
   }
 
   /** Gives entries to the definitions that have none. Returns the reason for each that cannot have one. */
-  #adopt(own: ReadonlyMap<string, string>): Map<string, string> {
+  #adopt(own: ReadonlyMap<string, string>): TextMap<string> {
     const { store, membership } = this.#parts;
-    const refusals = new Map<string, string>();
+    const refusals = new TextMap<string>();
     const { revision } = this.table;
     for (const [name, text] of own) {
       if (this.knows(name) || store.isBuiltIn?.(name, text)) continue;
-      const change = new Map([[name, text]]);
+      const change = new TextMap([[name, text]]);
       const limit = this.table.exceededLimit(change);
       if (limit === null) this.table.adopt(change);
       else refusals.set(name, `The limit is ${limit}`);

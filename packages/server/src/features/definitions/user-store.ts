@@ -2,6 +2,7 @@
 
 import { AclError, DEFAULT_USER, type User, type UserChange, type Users } from '@slotmesh/acl';
 import type { SharedDefinitions } from '@slotmesh/commands';
+import { TextMap } from '@slotmesh/machine/internal';
 import type { SyncedStore } from './synced-definitions.ts';
 
 /** For a user whose new rules this node cannot read. They may have withdrawn a password or a right, so the old ones must not stay. */
@@ -21,7 +22,7 @@ export class UserStore implements SyncedStore {
   readonly #users: Users;
   #isApplying = false;
   /** The text of each user before another node changed it last. */
-  readonly #former = new Map<string, string>();
+  readonly #former = new TextMap<string>();
 
   /** Every other change of `users` is recorded in `shared`, which may refuse it. */
   constructor(users: Users, shared: () => SharedDefinitions | null) {
@@ -31,18 +32,18 @@ export class UserStore implements SyncedStore {
       if (definitions === null) return null;
       for (const { name } of changes) this.#former.delete(name);
       return definitions.record(
-        new Map(changes.map(({ name, user }) => [name, user && textOf(user)])),
+        new TextMap(changes.map(({ name, user }) => [name, user && textOf(user)])),
       );
     });
   }
 
   list(): ReadonlyMap<string, string> {
-    return new Map(this.#users.list().map((user) => [user.name, textOf(user)]));
+    return new TextMap(this.#users.list().map((user) => [user.name, textOf(user)]));
   }
 
   listOf(names: Iterable<string>): ReadonlyMap<string, string> {
     const users = [...names].flatMap((name) => this.#users.get(name) ?? []);
-    return new Map(users.map((user) => [user.name, textOf(user)]));
+    return new TextMap(users.map((user) => [user.name, textOf(user)]));
   }
 
   formerText(name: string): string | null {
@@ -65,7 +66,7 @@ export class UserStore implements SyncedStore {
   }
 
   apply(wanted: ReadonlyMap<string, string | null>): ReadonlyMap<string, string> {
-    const refusals = new Map<string, string>();
+    const refusals = new TextMap<string>();
     const changes: UserChange[] = [];
     for (const [name, text] of wanted) {
       const present = this.#users.get(name);
