@@ -17,6 +17,13 @@ import type { Identity } from './identity.ts';
 const NO_ADDRESS: NodeAddress = { host: '', port: 0 };
 const OTHER_NODE_TIMEOUT_MS = 2_000;
 
+/** The connections of a client with a certificate have the proxy's rights anyway. */
+export function isAllowed(identity: Identity, command: readonly string[]): boolean {
+  return (
+    identity.login === null || identity.refusalOf(argumentsOf(command.map(utf8Bytes))) === null
+  );
+}
+
 /** The call of a client. `args` stay valid until it is answered. */
 export function callNodes(
   client: Client & BlockingClient & { readonly identity: Identity },
@@ -44,10 +51,7 @@ export function callNodes(
       return { node: addressOf(node), problem: error.message };
     }
   }
-  // The connections of a client with a certificate have the proxy's rights anyway.
-  const mayRun = (command: readonly string[]): boolean =>
-    client.identity.login === null ||
-    client.identity.refusalOf(argumentsOf(command.map(utf8Bytes))) === null;
+  const mayRun = (command: readonly string[]): boolean => isAllowed(client.identity, command);
   return {
     client,
     args,

@@ -33,6 +33,7 @@ import { chooseLinks } from './link-choice.ts';
 import { ModeGate } from './mode-gate.ts';
 import { answerOrLeaveAfter, blocks, mayDisconnectFor } from './outage-errors.ts';
 import { GRANTED_REQUESTS } from './request-window.ts';
+import { sendShardRead } from './shard-reads.ts';
 import { isListPop } from './split-pop.ts';
 import { channelsUsedBy, SubscriptionCommands } from './subscription-commands.ts';
 import { Transactions } from './transactions.ts';
@@ -361,6 +362,7 @@ export class CommandRunner {
     } else if (rule.kind === 'proxy') {
       this.#runForProxy(rule, args);
     } else if (rule.kind === 'nodes') {
+      if (sendShardRead(client, rule, args)) return;
       client.runAlone(args, (kept) => {
         const running = rule.run(callNodes(client, rule, kept, this.blocked));
         const task = blocks(command, kept) ? answerOrLeaveAfter(client, running) : running;

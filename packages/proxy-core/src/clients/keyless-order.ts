@@ -13,6 +13,7 @@ import { isRepeatable, NO_KEYS } from '@slotmesh/router';
 import type { CommandRule } from '../commands/rule.ts';
 import { ONLY_SLOT } from '../single-shard/mode.ts';
 import type { CommandClient } from './command-client.ts';
+import { isShardRead } from './shard-reads.ts';
 import type { Transactions } from './transactions.ts';
 
 const HASH = 0x23;
@@ -51,7 +52,8 @@ export class KeylessOrder {
     if (!isOpen) this.#transactionGuard = 'repetition';
     else if (!isExec && slot === NO_KEYS) this.#noteQueued(this.#guardOf(args, command));
     if (!isExec && (isOpen || rule?.kind === 'local' || rule?.kind === 'transaction')) return false;
-    if (isExec ? hasKeys : slot !== NO_KEYS) {
+    // A read of all keys is sent with a key (`shard-reads.ts`), or else it runs alone.
+    if (isExec ? hasKeys : slot !== NO_KEYS || isShardRead(rule)) {
       this.#hasSentKeys = true;
       return false;
     }

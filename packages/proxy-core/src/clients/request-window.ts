@@ -53,6 +53,7 @@ export class RequestMemory {
 export class RequestWindow {
   /** Requests that it has taken from the budget. Call {@link reset} when all commands are answered. */
   heldCount = 0;
+  lastReplyBytes = 0;
   readonly #memory: RequestMemory;
   #size = SIZE_FIRST;
   #wasFull = false;
@@ -94,6 +95,7 @@ export class RequestWindow {
   }
 
   replied(bytes: number): void {
+    this.lastReplyBytes = bytes;
     if (bytes * this.#size <= REPLY_BYTES_MAX) return;
     this.#size = Math.max(SIZE_MIN, Math.floor(REPLY_BYTES_MAX / bytes));
     this.#wasFull = false;

@@ -24,6 +24,8 @@ export interface SessionHost extends ProxyFacts {
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;
   readonly rules: RuleTable;
+  /** See `link-choice.ts`. */
+  readonly writeTimes: Float64Array;
   /** Empty between two commands. */
   readonly writer: ReplyWriter;
   /** The connection of a client is closed. */

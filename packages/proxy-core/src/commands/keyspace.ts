@@ -10,9 +10,12 @@ import { askAll } from './ask-all.ts';
 import { confirmOwners } from './confirm-owners.ts';
 import { countDatabase, flushDatabase, randomKeyOfDatabase } from './database-scans.ts';
 import type { CommandRules, NodesCall, NodesRule } from './rule.ts';
-import { scan } from './scan.ts';
+import { scan, scanInShard } from './scan.ts';
 
 type Run = NodesRule['run'];
+type InShard = NonNullable<NodesRule['inShard']>;
+
+const unchanged: InShard = (args) => ({ command: encodeArguments(args), finish: (reply) => reply });
 
 /** A command for the nodes that own the slots now. */
 function ofOwners(run: Run): Run {
@@ -22,9 +25,14 @@ function ofOwners(run: Run): Run {
 }
 
 /** A command that lists keys. `visible` removes those of other databases. */
-function listing(run: Run, visible: typeof visibleKeys): NodesRule {
+function listing(run: Run, visible: typeof visibleKeys, inShard: InShard): NodesRule {
   return {
     kind: 'nodes',
+    inShard(args, proxy, primary) {
+      const read = inShard(args, proxy, primary);
+      if (read === null || !proxy.settings.crossSlot) return read;
+      return { ...read, finish: (reply) => visible(null, read.finish(reply)) };
+    },
     *run(call) {
       const reply = yield* run(call);
       if (!call.client.proxy.settings.crossSlot) return reply;
@@ -46,8 +54,12 @@ const flushAll: Run = ofOwners(askAll(sameReply));
 const countAll: Run = ofOwners(askAll(sum));
 
 export const KEYSPACE_RULES: CommandRules = {
-  dbsize: { kind: 'nodes', run: (call) => (mustScan(call) ? countDatabase(call) : countAll(call)) },
-  keys: listing(ofOwners(askAll(joinArrays)), visibleKeys),
+  dbsize: {
+    kind: 'nodes',
+    inShard: unchanged,
+    run: (call) => (mustScan(call) ? countDatabase(call) : countAll(call)),
+  },
+  keys: listing(ofOwners(askAll(joinArrays)), visibleKeys, unchanged),
   flushall: { kind: 'nodes', run: flushAll },
   flushdb: {
     kind: 'nodes',
@@ -55,12 +67,13 @@ export const KEYSPACE_RULES: CommandRules = {
   },
   randomkey: {
     kind: 'nodes',
+    inShard: unchanged,
     run: ofOwners((call) =>
       hasDatabases(call) ? randomKeyOfDatabase(call, () => randomKey(call)) : randomKey(call),
     ),
   },
-  scan: listing(scan, visibleScan),
-  clusterscan: listing(clusterScan, visibleScan),
+  scan: listing(scan, visibleScan, (args, _proxy, primary) => scanInShard(args, primary)),
+  clusterscan: listing(clusterScan, visibleScan, () => null),
 };
 
 /** Its cursor has the hash tag of the slot that comes next. */

@@ -165,6 +165,13 @@ export interface NodesCall {
   askWorkers(): Task<Replies>;
 }
 
+/** A read of all keys, as the primary of a single shard gets it. */
+export interface ShardRead {
+  readonly command: Uint8Array;
+  /** Makes the client's reply of the node's. */
+  readonly finish: (reply: Uint8Array) => Uint8Array;
+}
+
 /**
  * A command for the whole cluster. It waits for the replies to earlier commands, and later ones wait for its reply. So the client sees
  * the same order as with one server.
@@ -173,6 +180,12 @@ export interface NodesRule {
   readonly kind: 'nodes';
   /** Returns the bytes of the reply. */
   readonly run: (call: NodesCall) => Task<Uint8Array>;
+  /** In a single shard the command waits for nothing, unless this returns null. `primary` looks at the present slot table. */
+  readonly inShard?: (
+    args: Arguments,
+    proxy: ProxyFacts,
+    primary: () => NodeAddress | undefined,
+  ) => ShardRead | null;
   /** The proxy's own part of the command: see {@link NodesCall.askWorkers}. */
   readonly inWorker?: (proxy: ProxyFacts, args: Arguments, reply: ReplyWriter) => void;
 }

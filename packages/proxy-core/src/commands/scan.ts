@@ -23,7 +23,7 @@ import { decodeTextReply, elementsOf, errorReply, joinArrays } from '../protocol
 import { concatBytes, latin1Bytes } from '../runtime/bytes.ts';
 import type { Task } from '../runtime/task.ts';
 import { confirmOwners } from './confirm-owners.ts';
-import type { NodesCall } from './rule.ts';
+import type { NodesCall, ShardRead } from './rule.ts';
 
 const MARK_BITS = 6n;
 /** The marks are 1 to this prime, so that no cursor is 0. */
@@ -175,8 +175,36 @@ export function* scan(call: NodesCall, args: Arguments = call.args): Task<Uint8A
     } else if (nodeCursor !== 0n) next = order.encode({ index, nodeCursor }, cursor);
     else next = ++index < order.slots.length ? order.encode({ index, nodeCursor }, cursor) : 0n;
   }
-  return concatBytes([
-    latin1Bytes(`*2\r\n$${String(next).length}\r\n${next}\r\n`),
-    joinArrays(found),
-  ]);
+  return scanReply(next, joinArrays(found));
+}
+
+/** One step in a single shard. Null for a cursor that was not made for its primary. */
+export function scanInShard(
+  args: Arguments,
+  primary: () => NodeAddress | undefined,
+): ShardRead | null {
+  const [text, first] = [textAt(args, 1), primary()];
+  if (first === undefined || !/^\d{1,20}$/.test(text)) return null;
+  const shard = { slots: [0], primaryOf: () => primary() ?? first };
+  const [cursor, order] = [BigInt(text), new ScanOrder(shard)];
+  const position = order.decode(cursor);
+  if (position === START && cursor !== 0n) return null;
+  return {
+    command: encodeArguments(args, 1, String(position.nodeCursor)),
+    finish(reply) {
+      if (reply[0] === MINUS) return reply;
+      const [nextOfNode, keys] = elementsOf(reply);
+      const nodeCursor = BigInt(String(decodeTextReply(nextOfNode)));
+      const next = nodeCursor === 0n ? 0n : order.encode({ index: 0, nodeCursor }, cursor);
+      const isValid = next !== null && order.isCurrent(0);
+      return scanReply(
+        isValid ? next : (new ScanOrder(shard).encode(START, cursor) as bigint),
+        keys,
+      );
+    },
+  };
+}
+
+function scanReply(cursor: bigint, keys: Uint8Array): Uint8Array {
+  return concatBytes([latin1Bytes(`*2\r\n$${String(cursor).length}\r\n${cursor}\r\n`), keys]);
 }

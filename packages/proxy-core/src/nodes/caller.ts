@@ -7,6 +7,7 @@ import {
   type WriteReply,
 } from '@slotmesh/router';
 import type { Task } from '../runtime/task.ts';
+import type { NodeLink } from './node-link.ts';
 import type { RequestLink } from './request-link.ts';
 import type { SharedLinks } from './shared-links.ts';
 
@@ -22,8 +23,12 @@ export abstract class Caller extends RoutedClient {
 export class SharedCaller extends Caller {
   /** Change it only while no command is unanswered. */
   links: SharedLinks;
-  /** Its commands take the links for reads. Change it only while no command is unanswered. */
+  /** Its commands take the links for reads: see {@link takeLinks}. */
   isReading = false;
+  #mayBeSlow = false;
+  /** The link to each node that its reads have taken since then. */
+  readonly #readLinks: NodeLink[] = [];
+  #readLinkCount = 0;
   readonly #seat: number;
   /** Callers that wait for a reply on behalf of this one. */
   #delegates: Set<Caller> | null = null;
@@ -37,7 +42,21 @@ export class SharedCaller extends Caller {
 
   linkTo(node: ClusterNode, request: RoutedRequest): RequestLink {
     if (request.isAlone) return this.links.sideLinkTo(node, request);
-    return this.links.linkTo(node, this.#seat, this.isReading);
+    if (!this.isReading) return this.links.linkTo(node, this.#seat, false);
+    const taken = this.#readLinks;
+    let i = 0;
+    while (i < this.#readLinkCount && taken[i].node !== node) i++;
+    if (i === this.#readLinkCount) {
+      taken[this.#readLinkCount++] = this.links.readLinkTo(node, this.#seat, this.#mayBeSlow);
+    } else if (!taken[i].isOpen) taken[i] = this.links.linkTo(node, this.#seat, true);
+    return taken[i];
+  }
+
+  /** Chooses the links for the next commands. Call it only while no command is unanswered. */
+  takeLinks(isReading: boolean, mayBeSlow: boolean): void {
+    this.isReading = isReading;
+    this.#mayBeSlow = mayBeSlow;
+    this.#readLinkCount = 0;
   }
 
   /** A caller for one command that the proxy sends on behalf of this one. Its reply goes to `write`. */

@@ -17,6 +17,7 @@ import type { ReplyObserver } from '../metrics/metrics.ts';
 import { concatBytes, utf8Bytes } from '../runtime/bytes.ts';
 import type { Connection, ConnectionHandler, Timer } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
+import type { Caller } from './caller.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
 import { END_RECEIPTS, LinkReceipts } from './link-receipts.ts';
@@ -46,8 +47,8 @@ const JOINED_BYTES_MAX = 16 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
 const decoder = new TextDecoder();
 
-/** `single` is a side link that has one request in flight at a time. */
-export type LinkKind = 'plain' | 'side' | 'single';
+/** `single` is a side link that has one request in flight at a time. `spare` is a plain link without which its clients can do. */
+export type LinkKind = 'plain' | 'spare' | 'side' | 'single';
 
 /** Only a link that is `flowing` writes requests. */
 type LinkState = 'connecting' | 'opening' | 'stalled' | 'flowing' | 'closed';
@@ -137,6 +138,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     return this.waiting > 0;
   }
 
+  /** Whether a further request would wait behind one that is written already. */
+  get owesReply(): boolean {
+    return this.#requests.length > this.#unwrittenCount;
+  }
+
   /** Whether the node owes a reply, and has been silent for a while. */
   hasStalled(nowMs: number): boolean {
     return nowMs - this.activeMs > STALL_MS && this.waiting > 0;
@@ -158,7 +164,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   get #isSide(): boolean {
-    return this.#kind !== 'plain';
+    return this.#kind === 'side' || this.#kind === 'single';
   }
 
   get #mayWrite(): boolean {
@@ -386,7 +392,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const isToPing = this.#isSide && this.#greetingsMissing === 1;
     if (error === null || needsNoPassword(error) || (isToPing && !error.startsWith('ERR max '))) {
       if (--this.#greetingsMissing === 0) this.#becomeReady();
-    } else if (this.#greeting.isOfClient && refusesLogin(error)) {
+    } else if (this.#greeting.isOfClient && refusesLogin(error) && this.#kind !== 'spare') {
       const { host, port } = this.node;
       this.close(utf8Bytes(`-${error} (from node ${host}:${port}, when the proxy connected)\r\n`));
     } else this.#fail(`refuses the login: ${error}`);
@@ -484,7 +490,16 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     return lost;
   }
 
+  /** A node that is full, or that refuses a former password, still serves the links that it has. */
+  #handOver(): void {
+    this.#state = 'closed';
+    this.#connection.destroy();
+    for (const request of this.#held.splice(0))
+      (request.client as Caller).linkTo(this.node, request).send(request, request.isAsking);
+  }
+
   #fail(reason: string, isClosedByNode = false): void {
+    if (this.#kind === 'spare' && this.isConnecting) this.#handOver();
     if (this.#halfClosed !== null) this.#end(isClosedByNode);
     if (!this.isOpen) return;
     this.node.isReachable = false;

@@ -6,7 +6,8 @@
 // the next silence shows which of them is to blame.
 //
 // A shard with durable writes holds the reply to a write, and with it all later replies of its connection. So each shared link has a twin
-// for the clients that are only reading.
+// for the clients that are only reading. A read can be held too, and a reply can be long. So a reader that finds its twin owing a reply
+// takes a spare link, and the readers that are likely to be slow have spare links of their own. The reads of one turn share a link.
 
 import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
@@ -16,27 +17,47 @@ import { NodeLink } from './node-link.ts';
 
 /** No node refuses a smaller request: this is the least that `proto-max-bulk-len` and `client-query-buffer-limit` can be. */
 export const LARGE_REQUEST_BYTES: number = 1024 * 1024;
-/** A side link that was not used for this time is closed. */
+/** A side link or a spare one that was not used for this time is closed. A spare link that has failed is not opened again sooner. */
 const SIDE_IDLE_MS_MAX = 10_000;
+/** Spare links to a node for each of the two kinds of readers. */
+const SPARE_COUNT = 3;
 
 /** A few connections per node, opened when they are needed. */
 export class SharedLinks {
   readonly #host: LinkHost;
   readonly #source: GreetingSource;
   readonly #linksPerNode: number;
+  readonly #firstSpare: number;
   readonly #firstSide: number;
-  /** The shared links, their twins, the side link for reads, that for suspects, and those for large requests. */
+  /** The shared links, their twins, the spare links, the side link for reads, that for suspects, and those for large requests. */
   readonly #byNode: Map<ClusterNode, NodeLink[]> = new Map();
 
   constructor(host: LinkHost, source: GreetingSource, linksPerNode: number) {
     this.#host = host;
     this.#source = source;
     this.#linksPerNode = linksPerNode;
-    this.#firstSide = 2 * linksPerNode;
+    this.#firstSpare = 2 * linksPerNode;
+    this.#firstSide = this.#firstSpare + 2 * SPARE_COUNT;
   }
 
   linkTo(node: ClusterNode, seat: number, isReading: boolean): NodeLink {
     return this.#linkAt(node, (seat % this.#linksPerNode) + (isReading ? this.#linksPerNode : 0));
+  }
+
+  /** For a client whose reads have no link to this node yet. If all links owe a reply, it takes the one that was heard last. */
+  readLinkTo(node: ClusterNode, seat: number, mayBeSlow: boolean): NodeLink {
+    let best = mayBeSlow ? null : this.linkTo(node, seat, true);
+    const first = this.#firstSpare + (mayBeSlow ? SPARE_COUNT : 0);
+    for (let index = first; index < first + SPARE_COUNT && best?.owesReply !== false; index++) {
+      const known = this.#byNode.get(node)?.[index];
+      const hasFailed =
+        known?.isOpen === false &&
+        this.#host.time.monotonicMs() - known.activeMs <= SIDE_IDLE_MS_MAX;
+      if (hasFailed) break;
+      const link = this.#linkAt(node, index);
+      if (best === null || !link.owesReply || link.activeMs > best.activeMs) best = link;
+    }
+    return best ?? this.linkTo(node, seat, true);
   }
 
   /** For a request that the router sends alone. */
@@ -61,7 +82,8 @@ export class SharedLinks {
       const { greeting } = this.#source;
       const observer = greeting.isUnobserved ? null : this.#host.metrics.observerFor(node);
       const sideKind = index === this.#firstSide + 1 ? 'single' : 'side';
-      const kind = index < this.#firstSide ? 'plain' : sideKind;
+      const sharedKind = index < this.#firstSpare ? 'plain' : 'spare';
+      const kind = index < this.#firstSide ? sharedKind : sideKind;
       link = new NodeLink(this.#host, node, greeting, observer, kind);
       links[index] = link;
     }
@@ -85,7 +107,7 @@ export class SharedLinks {
 
   closeIdleSideLinks(nowMs: number): void {
     for (const links of this.#byNode.values()) {
-      for (const link of links.slice(this.#firstSide)) {
+      for (const link of links.slice(this.#firstSpare)) {
         if (link?.waiting === 0 && nowMs - link.activeMs > SIDE_IDLE_MS_MAX) link.close();
       }
     }

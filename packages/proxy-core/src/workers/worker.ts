@@ -3,6 +3,7 @@
 import { MemoryBudget, type Random, seededRandom } from '@slotmesh/machine';
 import { type OptionRules, option, readOptions } from '@slotmesh/machine/internal';
 import { ReplyWriter } from '@slotmesh/resp';
+import { newWriteTimes } from '../clients/link-choice.ts';
 import { refuseClient } from '../clients/refuse-client.ts';
 import { RequestMemory } from '../clients/request-window.ts';
 import { Session } from '../clients/session.ts';
@@ -72,6 +73,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly tracking: TrackingTable;
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;
+  readonly writeTimes: Float64Array = newWriteTimes();
   readonly subscriberLimit: SubscriberLimit;
   readonly rules: RuleTable = new RuleTable();
   readonly writer: ReplyWriter = new ReplyWriter();

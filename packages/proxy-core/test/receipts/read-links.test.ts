@@ -83,6 +83,78 @@ describe('a read through the proxy', () => {
   });
 });
 
+describe('a slow read holds up no read of another client', () => {
+  it('if it waits for a write that has come another way', () => {
+    const { scene, writer: held, reader } = withSlowReplica();
+    new VirtualClient(scene.cluster, scene.cluster.nodes[0]).send('SET', 'b', '2');
+    scene.cluster.advance(10);
+    sendLines(scene, held, ['GET b']);
+    sendLines(scene, reader, ['GET a']);
+    expect([held.received.length, reader.received.length]).toEqual([0, 1]);
+    expect(repliesTo(held, ['GET'])).toEqual(['2']);
+  });
+
+  it("if it waits for this proxy's write, even in the same turn", () => {
+    const { scene, writer, reader } = withSlowReplica();
+    const held = scene.connect();
+    writer.send('SET', 'b', '2');
+    scene.cluster.advance(10);
+    held.send('GET', 'b');
+    sendLines(scene, reader, ['GET a']);
+    expect([held.received.length, reader.received.length]).toEqual([0, 1]);
+  });
+
+  it('if its reply is long', () => {
+    const scene = durableShard();
+    const [large, small] = [scene.connect(), scene.connect()];
+    large.call('MSET', 'page', 'x'.repeat(100_000), 'a', '1');
+    scene.cluster.advance(100);
+    large.call('GET', 'page');
+    large.send('STRLEN', 'page');
+    sendLines(scene, small, ['GET a']);
+    const links = String(
+      new VirtualClient(scene.cluster, scene.cluster.nodes[0]).call('CLIENT', 'LIST'),
+    );
+    expect(['strlen', 'get'].map((name) => links.includes(`cmd=${name} `))).toEqual([true, true]);
+  });
+
+  it('and a steady load opens no further links', () => {
+    const { scene, writer, reader } = withSlowReplica();
+    const held = scene.connect();
+    const direct = new VirtualClient(scene.cluster, scene.cluster.nodes[0]);
+    const ids = [0, 1, 2, 3].map(() => {
+      writer.send('INCR', 'b');
+      scene.cluster.advance(10);
+      sendLines(scene, held, ['GET b']);
+      sendLines(scene, reader, ['GET a']);
+      scene.cluster.advance(700);
+      return String(String(direct.call('CLIENT', 'LIST')).match(/^id=\d+/gm));
+    });
+    expect(new Set(ids).size).toBe(1);
+  });
+
+  it('but at a full node the reads share the link that they have, in their order', () => {
+    const { scene, writer, reader } = withSlowReplica();
+    const { cluster } = scene;
+    const held = scene.connect();
+    const direct = new VirtualClient(cluster, cluster.nodes[0]);
+    expect(direct.call('CONFIG', 'SET', 'maxclients', '1')).toBe('OK');
+    const values = [...'234567'];
+    for (const value of values) {
+      writer.send('SET', 'b', value);
+      cluster.advance(10);
+      sendLines(scene, held, ['GET b', 'GET a']);
+      sendLines(scene, reader, ['GET a']);
+      cluster.advance(700);
+      expect([held.received.length, reader.received.length]).toEqual([2, 1]);
+      expect(repliesTo(held, ['GET', 'GET'])).toEqual([value, '1']);
+      expect(repliesTo(reader, ['GET'])).toEqual(['1']);
+    }
+    const [, refusals] = /rejected_connections:(\d+)/.exec(String(direct.call('INFO', 'stats')))!;
+    expect(Number(refusals)).toBeLessThan(values.length);
+  });
+});
+
 it('a read-only script without keys waits while the cluster is down', () => {
   const scene = new VirtualProxy({}, { primaries: 1, replicas: 0 });
   const { cluster } = scene;

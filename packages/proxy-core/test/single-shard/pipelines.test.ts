@@ -3,7 +3,8 @@
 import { ReplyError } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
 import { heard } from '../support/durable-messages.ts';
-import { durableShard } from '../support/durable-shard.ts';
+import { durableShard, holdReplies } from '../support/durable-shard.ts';
+import { shown } from '../support/operator.ts';
 import { oneShard } from '../support/single-shard.ts';
 import type { VirtualClient, VirtualProxy } from '../support/virtual-proxy.ts';
 
@@ -13,6 +14,7 @@ const PUBLISHING = "return(redis.call('PUBLISH','news','x'))";
 const COUNTING = "return(redis.call('DBSIZE'))";
 const MESSAGES = ['PUBLISH news x', `EVAL ${PUBLISHING} 0`, 'MULTI, PUBLISH news x, EXEC'];
 const READS = ['TIME', `EVAL_RO ${COUNTING} 0`, 'MULTI, TIME, EXEC'];
+const SCANS = ['DBSIZE', 'KEYS *', 'RANDOMKEY', 'SCAN 0'];
 
 /** Sends commands that are separated by commas, and returns their number. */
 function send(client: VirtualClient, lines: string): number {
@@ -33,17 +35,19 @@ function slowdown(scene: VirtualProxy, lines: string): number {
   // These open the links.
   client.call('SET', 'a', '0');
   timeOf(1);
+  cluster.advance(100);
+  timeOf(1);
   cluster.setDelay(0, DELAY_MS);
   const onceMs = timeOf(1);
   return timeOf(PAIRS) / onceMs;
 }
 
 describe('a pipeline stays a pipeline', () => {
-  it.each([...MESSAGES, ...READS, 'PING', 'GET a'])('with writes and %s', (line) => {
+  it.each([...MESSAGES, ...READS, ...SCANS, 'PING', 'GET a'])('with writes and %s', (line) => {
     expect(slowdown(durableShard(), `SET a 1, ${line}`)).toBeLessThan(2);
   });
 
-  it.each(['SET a 1', ...MESSAGES, ...READS])('with reads and %s', (line) => {
+  it.each(['SET a 1', ...MESSAGES, ...READS, ...SCANS])('with reads and %s', (line) => {
     expect(slowdown(durableShard(), `GET a, ${line}`)).toBeLessThan(2);
   });
 
@@ -126,6 +130,33 @@ describe.each(Object.entries(SCENES))('a manual failover %s', (_name, start) => 
     const counts = Array.from({ length: 100 }, (_, i) => i + 2);
     expect(throughFailover(start(), lines)).toEqual(counts);
   });
+});
+
+it.each(['FAILOVER', 'crash'])('a scan between writes finds all keys through a %s', (fault) => {
+  const scene = durableShard();
+  const { cluster } = scene;
+  const client = scene.connect();
+  const keys = Array.from({ length: 200 }, (_, i) => `key${i}`);
+  client.call('MSET', ...keys.flatMap((key) => [key, '1']));
+  const found = new Set<string>();
+  let [cursor, steps] = ['0', 0];
+  do {
+    const isFault = ++steps === 5;
+    if (isFault && fault === 'FAILOVER') cluster.call(1, 'CLUSTER', 'FAILOVER');
+    const member = isFault && fault === 'crash' ? holdReplies(scene) : null;
+    send(client, `INCR count, SCAN ${cursor} MATCH key*, DBSIZE, INCR count`);
+    cluster.advance(50);
+    if (member !== null) {
+      cluster.nodes[0].kill();
+      member.resume();
+    }
+    const [before, [next, names], size, after] = [0, 1, 2, 3].map(() => shown(client.next()));
+    expect([before, size, after]).toEqual([2 * steps - 1, 201, 2 * steps]);
+    for (const name of names) found.add(name);
+    cursor = next;
+  } while (cursor !== '0');
+  expect(scene.ownerOf('count')).not.toBe(0);
+  expect(found).toEqual(new Set(keys));
 });
 
 it.each([0, 1, 2])(
