@@ -92,8 +92,7 @@ it('follows long shard channels to the target of a move', () => {
     cluster.advance(100);
     expect(heard(subscriber)).toEqual(['at the target']);
   });
-  // The target puts each channel of one SSUBSCRIBE into a Set, to find its missed messages.
-  expect(work.slowSearches).toBeLessThanOrEqual(OF_ONE_SLOT.length);
+  expect(work.slowSearches).toBe(0);
 });
 
 it('serves users with long names', () => {

@@ -1,6 +1,7 @@
 // Hot path: per numbered message. The connections on which a proxy subscribes, and what they get beside the messages: numbers, and
 // positions from which the proxy can resume at another node. docs/internals/messages.md has the format.
 
+import { TextSet } from '@slotmesh/machine/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Of } from '../../bytes/bytes.ts';
 import type { Session } from '../../sessions/session.ts';
@@ -122,7 +123,9 @@ export class ResumingSubscribers implements Audience {
     const bucket = bucketOf(args.buffer.subarray(args.starts[1], args.ends[1]));
     const hasMessages = run.mayHaveAfter(number, bucket);
     if (hasMessages && number < run.keptAfter) return false;
-    const names = new Set(Array.from({ length: args.count - 1 }, (_, i) => latin1Of(args, i + 1)));
+    const names = new TextSet(
+      Array.from({ length: args.count - 1 }, (_, i) => latin1Of(args, i + 1)),
+    );
     this.#pushes.to(session).integer(OPENING);
     for (const entry of hasMessages ? run.after(number) : []) {
       if (entry.bucket !== bucket || (entry.flags & EntryFlag.sharded) === 0) continue;
