@@ -1,5 +1,5 @@
 // The part of S10 for pipelines. In a single shard, some messages of messages.ts follow a write in one pipeline, among other commands.
-// A subscriber that gets such a message reads the key on another connection, and has to find the write.
+// A subscriber that gets such a message reads the key on another connection, and has to find the write. So has a KEYS in the pipeline.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Commands, Line } from '../../applications/line.ts';
@@ -17,7 +17,13 @@ import type { Outages } from './outages.ts';
 const ANNOUNCED_CHANCE = 0.6;
 const WRITING_SCRIPT = "return redis.call('APPEND', KEYS[1], 'x')";
 const PUBLISHING_SCRIPT = "return redis.call('PUBLISH', ARGV[1], ARGV[2])";
-const WITHOUT_KEYS: Commands = [['PING'], ['TIME'], ['EVAL_RO', 'return 1', '0'], ['DBSIZE']];
+const WITHOUT_KEYS: Commands = [
+  ['PING'],
+  ['TIME'],
+  ['EVAL_RO', 'return 1', '0'],
+  ['DBSIZE'],
+  ['SCAN', '0'],
+];
 
 /** A write that is not judged yet. */
 interface Write {
@@ -26,6 +32,8 @@ interface Write {
   isAcknowledged: boolean;
   /** What the subscriber has read after the message. Undefined if it has no answer. */
   found: Reply | undefined;
+  /** A KEYS behind it in the pipeline has not listed its key. */
+  isUnlisted: boolean;
 }
 
 export class AnnouncedWrites {
@@ -51,14 +59,25 @@ export class AnnouncedWrites {
     if (!this.#scene.world.options.singleShard || !dice.chance(ANNOUNCED_CHANCE)) return [publish];
     const key = `${APPLICATION_PREFIX}announced${number}{${tagOf(this.#slot)}}`;
     const lossOf = this.#outages.watchLoss(this.#slot);
-    const write: Write = { key, lossOf, isAcknowledged: false, found: undefined };
+    const write: Write = {
+      key,
+      lossOf,
+      isAcknowledged: false,
+      found: undefined,
+      isUnlisted: false,
+    };
     this.#writes.set(number, write);
     if (dice.chance(0.2)) this.#send(publisher, [['GET', key]]);
     const commands = this.#inAnyWay(['APPEND', key, 'x'], ['EVAL', WRITING_SCRIPT, '1', key]);
     this.#send(publisher, commands, (reply) => {
       write.isAcknowledged = isCount(reply);
     });
-    if (dice.chance(0.3)) this.#send(publisher, [dice.pick([...WITHOUT_KEYS, ['GET', key]])]);
+    const others = [...WITHOUT_KEYS, ['GET', key], ['PERSIST', key], ['KEYS', key]];
+    for (const other of dice.sample(others, dice.pick([0, 0, 1, 2]))) {
+      this.#send(publisher, [other], (reply) => {
+        write.isUnlisted ||= other[0] === 'KEYS' && Array.isArray(reply) && reply.length === 0;
+      });
+    }
     return this.#inAnyWay(publish, ['EVAL', PUBLISHING_SCRIPT, '0', ...publish.slice(1)]);
   }
 
@@ -90,12 +109,13 @@ export class AnnouncedWrites {
   /** In a cluster at rest. One server also publishes after a write that has failed, so only acknowledged writes count. */
   judge(): void {
     const { world, outcomes } = this.#scene;
-    for (const [number, { key, lossOf, isAcknowledged, found }] of this.#writes) {
+    for (const [number, { key, lossOf, isAcknowledged, found, isUnlisted }] of this.#writes) {
       if (!isAcknowledged || found === undefined) continue;
       countUp(outcomes, 'announced writes');
-      if (found === 'x') continue;
-      const loss = found === null ? lossOf() : null;
-      if (loss === null) demand('S10', `after message ${number}, its write ${key} is '${found}'`);
+      if (found === 'x' && !isUnlisted) continue;
+      const loss = found === null || found === 'x' ? lossOf() : null;
+      const state = found === 'x' ? 'missing in KEYS' : `'${found}'`;
+      if (loss === null) demand('S10', `after message ${number}, its write ${key} is ${state}`);
       else world.history.tally.excuse('S9', loss);
     }
     this.#writes.clear();
