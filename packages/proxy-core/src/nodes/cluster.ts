@@ -176,10 +176,7 @@ export class Cluster implements LinkHost {
         aloneBytesMin: LARGE_REQUEST_BYTES,
       },
       {
-        send: (request, node, isAsking) => {
-          if (this.#isStopped) this.#refuseStopped(request);
-          else (request.client as Caller).linkTo(node, request).send(request, isAsking);
-        },
+        send: (request, node, isAsking) => this.send(request, node, isAsking),
         refresh: (suspect) => this.refresh(suspect),
         wake: (atMs) => {
           this.#retryMs = atMs;
@@ -228,6 +225,11 @@ export class Cluster implements LinkHost {
     this.#lostPrimaries.stop();
     this.router.wake(this.time.monotonicMs() + PAST_ALL_RETRIES_MS);
     this.#retryAlarm.clear();
+  }
+
+  send(request: RoutedRequest, node: ClusterNode, isAsking: boolean): void {
+    if (this.#isStopped) this.#refuseStopped(request);
+    else (request.client as Caller).linkTo(node, request).send(request, isAsking);
   }
 
   /** The router must not be called while it sends. */

@@ -1,6 +1,6 @@
 // What a link to a node needs of its proxy, and what it reports.
 
-import type { ClusterNode, RequestRouter } from '@slotmesh/router';
+import type { ClusterNode, RequestRouter, RoutedRequest } from '@slotmesh/router';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { HostNetwork, HostTime } from '../runtime/host.ts';
 import type { Turn } from '../runtime/turn.ts';
@@ -21,6 +21,8 @@ export interface LinkHost {
   readonly openReceipts: Uint8Array;
   readonly health: NodeHealth;
   readonly idleLinks: IdleLinks;
+  /** Gives a request to the link that its caller chooses. */
+  readonly send: (request: RoutedRequest, node: ClusterNode, isAsking: boolean) => void;
   /** A link has ended with unanswered requests. */
   readonly linkBroke: (link: BrokenLink) => void;
   /** The slot table may be wrong. */

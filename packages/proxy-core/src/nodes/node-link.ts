@@ -17,7 +17,6 @@ import type { ReplyObserver } from '../metrics/metrics.ts';
 import { concatBytes, utf8Bytes } from '../runtime/bytes.ts';
 import type { Connection, ConnectionHandler, Timer } from '../runtime/host.ts';
 import { BlockPool, Output } from '../runtime/output.ts';
-import type { Caller } from './caller.ts';
 import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { LinkHost } from './link-host.ts';
 import { END_RECEIPTS, LinkReceipts } from './link-receipts.ts';
@@ -495,7 +494,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#state = 'closed';
     this.#connection.destroy();
     for (const request of this.#held.splice(0))
-      (request.client as Caller).linkTo(this.node, request).send(request, request.isAsking);
+      this.#host.send(request, this.node, request.isAsking);
   }
 
   #fail(reason: string, isClosedByNode = false): void {

@@ -46,7 +46,9 @@ export class SharedLinks {
 
   /** For a client whose reads have no link to this node yet. If all links owe a reply, it takes the one that was heard last. */
   readLinkTo(node: ClusterNode, seat: number, mayBeSlow: boolean): NodeLink {
-    let best = mayBeSlow ? null : this.linkTo(node, seat, true);
+    // A spare link can fail or expire, and then the node may refuse a new twin too.
+    const twin = this.linkTo(node, seat, true);
+    let best = mayBeSlow ? null : twin;
     const first = this.#firstSpare + (mayBeSlow ? SPARE_COUNT : 0);
     for (let index = first; index < first + SPARE_COUNT && best?.owesReply !== false; index++) {
       const known = this.#byNode.get(node)?.[index];
@@ -57,7 +59,7 @@ export class SharedLinks {
       const link = this.#linkAt(node, index);
       if (best === null || !link.owesReply || link.activeMs > best.activeMs) best = link;
     }
-    return best ?? this.linkTo(node, seat, true);
+    return best ?? twin;
   }
 
   /** For a request that the router sends alone. */

@@ -133,6 +133,21 @@ describe('a slow read holds up no read of another client', () => {
     expect(new Set(ids).size).toBe(1);
   });
 
+  it('but clients whose password was removed share the link that they have', () => {
+    const scene = durableShard({ passLogin: true });
+    const [admin, ...readers] = [scene.connect(), scene.connect(), scene.connect()];
+    admin.call('AUTH', 'default', 'any');
+    expect(admin.call('ACL', 'SETUSER', 'app', 'on', '>old', '~*', '+@all')).toBe('OK');
+    admin.call('SET', 'a', '1');
+    scene.cluster.advance(1000);
+    for (const reader of readers) {
+      expect([reader.call('AUTH', 'app', 'old'), reader.call('GET', 'a')]).toEqual(['OK', '1']);
+    }
+    expect(admin.call('ACL', 'SETUSER', 'app', '<old', '>new')).toBe('OK');
+    admin.call('SET', 'a', '2');
+    expect(readers.map((reader) => reader.call('GET', 'a'))).toEqual(['2', '2']);
+  });
+
   it('but at a full node the reads share the link that they have, in their order', () => {
     const { scene, writer, reader } = withSlowReplica();
     const { cluster } = scene;
