@@ -242,6 +242,8 @@ describeWithReference('the replication stream', () => {
     const values: TestCommand[] = names.map((name) => ['SET', name, 'x'.repeat(10_000)]);
     await stream.of(1, [{ client: 0, commands: values }]);
     const evict: TestCommand[] = [
+      // Otherwise the real server interrupts an eviction after half a millisecond, and runs the next command.
+      ['CONFIG', 'SET', 'maxmemory-eviction-tenacity', '100'],
       ['CONFIG', 'SET', 'maxmemory-policy', 'allkeys-random', 'maxmemory', '100'],
       ['PUBLISH', 'some', 'command'],
       ['CONFIG', 'SET', 'maxmemory', '0'],
