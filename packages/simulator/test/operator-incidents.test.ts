@@ -12,7 +12,7 @@ const LOGIN = { user: 'default', password: 'old' };
 const SAVED_AFTER_MS = 2000;
 
 /** A node that has learned of a revocation at time 0. */
-function learned(savedAfterMs = SAVED_AFTER_MS) {
+function learned(savedAfterMs = SAVED_AFTER_MS, password = 'new') {
   const world = { nowMs: 0, history: { tally: new Tally() } };
   let line = 'old';
   const users = {
@@ -28,7 +28,7 @@ function learned(savedAfterMs = SAVED_AFTER_MS) {
     watch.settled(node);
   };
   watch.revoke(LOGIN, [node], savedAfterMs);
-  give('new');
+  give(password);
   const save = (): void => {
     table.isSaved = true;
     watch.settled(node);
@@ -66,6 +66,18 @@ test.each(['stopped', 'losingFiles'])('the exemption for %s ends with a save', (
   watch[event](node);
   save();
   expect(() => give('old')).toThrow('again');
+});
+
+test('a start without a login counts as learned only if the node had saved that login', () => {
+  const [unsaved, saved] = [learned(SAVED_AFTER_MS, 'old'), learned(SAVED_AFTER_MS, 'old')];
+  saved.save();
+  for (const { watch, node, give } of [unsaved, saved]) {
+    watch.stopped(node);
+    give('none');
+  }
+  unsaved.give('old');
+  expect(unsaved.excused()).toEqual([['S16 unsaved-revocation', 1]]);
+  expect(() => saved.give('old')).toThrow('again');
 });
 
 test('the loss of the data alone excuses nothing', () => {

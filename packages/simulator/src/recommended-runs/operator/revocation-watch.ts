@@ -16,7 +16,7 @@ interface Standing {
   line: string | undefined;
   /** When the node learned of the revocation. Null while it accepts the login. */
   learnedMs: number | null;
-  /** Whether the node has saved the revocation. */
+  /** Whether the node has saved the revocation, or before that the login. */
   isSaved: boolean;
   /** What lets the node accept the login once more. It ends when the node has saved the revocation. */
   exemption: 'unsaved-revocation' | 'lost-revocation' | null;
@@ -77,11 +77,19 @@ export class RevocationWatch implements Observer {
             typeof standing?.learnedMs === 'number' &&
               `${node.index} accepts the revoked login ${login.user} ${login.password} again`,
           );
-        standings.set(node, { line, learnedMs: null, isSaved: false, exemption: null });
+        standings.set(node, {
+          line,
+          learnedMs: null,
+          isSaved: hasSaved(node, login),
+          exemption: null,
+        });
       } else if (standing !== undefined) {
         standing.line = line;
-        if (hasChanged) standing.learnedMs ??= this.#world.nowMs;
-        if (standing.learnedMs === null || standing.isSaved || !hasSaved(node, login)) continue;
+        if (hasChanged && standing.learnedMs === null) {
+          standing.learnedMs = this.#world.nowMs;
+          standing.isSaved = false;
+        }
+        if (standing.isSaved || !hasSaved(node, login)) continue;
         standing.isSaved = true;
         standing.exemption = null;
       }
@@ -91,8 +99,9 @@ export class RevocationWatch implements Observer {
   stopped(node: SimulatedNode): void {
     for (const { standings, savedAfterMs } of this.#revoked) {
       const standing = standings.get(node);
-      if (standing === undefined || standing.learnedMs === null || standing.isSaved) continue;
-      if (this.#world.nowMs - standing.learnedMs < savedAfterMs)
+      if (standing === undefined || standing.isSaved) continue;
+      // A node that has not saved the login starts without it. That looks like a revocation, but teaches the node nothing.
+      if (standing.learnedMs === null || this.#world.nowMs - standing.learnedMs < savedAfterMs)
         standing.exemption ??= 'unsaved-revocation';
     }
   }
