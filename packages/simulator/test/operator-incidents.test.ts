@@ -12,14 +12,14 @@ const LOGIN = { user: 'default', password: 'old' };
 const SAVED_AFTER_MS = 2000;
 
 /** A node that has learned of a revocation at time 0. */
-function learned(savedAfterMs = SAVED_AFTER_MS, password = 'new') {
+function learned(savedAfterMs = SAVED_AFTER_MS, hasEntry = true) {
   const world = { nowMs: 0, history: { tally: new Tally() } };
   let line = 'old';
   const users = {
     get: () => ({ line }),
     authenticate: (_: string, password: string) => (password === line ? {} : null),
   };
-  const table = { isSaved: false, knows: () => true };
+  const table = { isSaved: false, knows: () => hasEntry };
   const server = { config: { users }, cluster: { definitions: { shared: () => table } } };
   const node = { index: 1, isUp: true, server, disk: { read: () => null } };
   const watch = new RevocationWatch(world);
@@ -28,8 +28,9 @@ function learned(savedAfterMs = SAVED_AFTER_MS, password = 'new') {
     watch.settled(node);
   };
   watch.revoke(LOGIN, [node], savedAfterMs);
-  give(password);
+  give('new');
   const save = (): void => {
+    hasEntry = true;
     table.isSaved = true;
     watch.settled(node);
     table.isSaved = false;
@@ -68,16 +69,12 @@ test.each(['stopped', 'losingFiles'])('the exemption for %s ends with a save', (
   expect(() => give('old')).toThrow('again');
 });
 
-test('a start without a login counts as learned only if the node had saved that login', () => {
-  const [unsaved, saved] = [learned(SAVED_AFTER_MS, 'old'), learned(SAVED_AFTER_MS, 'old')];
-  saved.save();
-  for (const { watch, node, give } of [unsaved, saved]) {
-    watch.stopped(node);
-    give('none');
-  }
-  unsaved.give('old');
-  expect(unsaved.excused()).toEqual([['S16 unsaved-revocation', 1]]);
-  expect(() => saved.give('old')).toThrow('again');
+test('a node without an entry for the user may get the login from its members, until it has saved one', () => {
+  const [blank, taught] = [learned(SAVED_AFTER_MS, false), learned(SAVED_AFTER_MS, false)];
+  blank.give('old');
+  expect(blank.excused()).toEqual([['S16 unsaved-revocation', 1]]);
+  taught.save();
+  expect(() => taught.give('old')).toThrow('again');
 });
 
 test('the loss of the data alone excuses nothing', () => {

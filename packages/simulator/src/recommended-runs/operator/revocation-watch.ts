@@ -16,7 +16,7 @@ interface Standing {
   line: string | undefined;
   /** When the node learned of the revocation. Null while it accepts the login. */
   learnedMs: number | null;
-  /** Whether the node has saved the revocation, or before that the login. */
+  /** Whether the node has saved the revocation. */
   isSaved: boolean;
   /** What lets the node accept the login once more. It ends when the node has saved the revocation. */
   exemption: 'unsaved-revocation' | 'lost-revocation' | null;
@@ -32,10 +32,15 @@ export function accepts({ server }: SimulatedNode, { user, password }: Login): b
   return server.config.users.authenticate(user, password) !== null;
 }
 
-/** Whether the node's table has an entry for the user, and is on the disk. A deleted user has an entry too. */
-function hasSaved({ server }: SimulatedNode, { user }: Login): boolean {
-  const table = server.cluster?.definitions?.shared('users');
-  return !!table && table.knows(user) && 'isSaved' in table && table.isSaved === true;
+/** Whether the node's table has an entry for the user. A deleted user has an entry too. */
+function hasEntry({ server }: SimulatedNode, { user }: Login): boolean {
+  return server.cluster?.definitions?.shared('users')?.knows(user) === true;
+}
+
+/** Whether that entry is on the disk. */
+function hasSaved(node: SimulatedNode, login: Login): boolean {
+  const table = node.server.cluster?.definitions?.shared('users');
+  return !!table && hasEntry(node, login) && 'isSaved' in table && table.isSaved === true;
 }
 
 export class RevocationWatch implements Observer {
@@ -77,19 +82,15 @@ export class RevocationWatch implements Observer {
             typeof standing?.learnedMs === 'number' &&
               `${node.index} accepts the revoked login ${login.user} ${login.password} again`,
           );
-        standings.set(node, {
-          line,
-          learnedMs: null,
-          isSaved: hasSaved(node, login),
-          exemption: null,
-        });
+        standings.set(node, { line, learnedMs: null, isSaved: false, exemption: null });
       } else if (standing !== undefined) {
         standing.line = line;
         if (hasChanged && standing.learnedMs === null) {
           standing.learnedMs = this.#world.nowMs;
-          standing.isSaved = false;
+          // The node has crashed before it saved the user, or has not joined yet. Its members may still have the login.
+          if (!hasEntry(node, login)) standing.exemption ??= 'unsaved-revocation';
         }
-        if (standing.isSaved || !hasSaved(node, login)) continue;
+        if (standing.learnedMs === null || standing.isSaved || !hasSaved(node, login)) continue;
         standing.isSaved = true;
         standing.exemption = null;
       }
@@ -99,9 +100,8 @@ export class RevocationWatch implements Observer {
   stopped(node: SimulatedNode): void {
     for (const { standings, savedAfterMs } of this.#revoked) {
       const standing = standings.get(node);
-      if (standing === undefined || standing.isSaved) continue;
-      // A node that has not saved the login starts without it. That looks like a revocation, but teaches the node nothing.
-      if (standing.learnedMs === null || this.#world.nowMs - standing.learnedMs < savedAfterMs)
+      if (standing === undefined || standing.learnedMs === null || standing.isSaved) continue;
+      if (this.#world.nowMs - standing.learnedMs < savedAfterMs)
         standing.exemption ??= 'unsaved-revocation';
     }
   }
