@@ -94,6 +94,17 @@ test('a node that has lost its folder learns anew, once', () => {
   expect(() => give('old')).toThrow('again');
 });
 
+test('so does a node that was reset, but not one that has refused the reset', () => {
+  const [reset, refused] = [learned(), learned()];
+  for (const [i, { watch, node, save }] of [reset, refused].entries()) {
+    save();
+    watch.executed(node, { kind: 'reset' }, { ok: i === 0 });
+  }
+  reset.give('old');
+  expect(reset.excused()).toEqual([['S16 lost-revocation', 1]]);
+  expect(() => refused.give('old')).toThrow('again');
+});
+
 test('seeds draw each incident of the operator, as the second of two', () => {
   const names = OPERATOR_INCIDENTS.map(({ name }) => name);
   const drawn = Array.from(

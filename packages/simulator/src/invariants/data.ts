@@ -384,7 +384,7 @@ function heirOf(world: World, node: SimNode, { heard }: Waiting): SimNode | null
     if (isPrimary(one) || !knows(node, one) || last === undefined) return false;
     const { replicaOf, offset, flags } = last.header;
     const canWin = offset > 0 && (flags & NodeFlag.noFailover) === 0;
-    return last.atMs >= sinceMs && replicaOf === node.id && canWin;
+    return last.atMs >= sinceMs && replicaOf === node.id && canWin && one.data.size > 0;
   });
   return heir ?? null;
 }

@@ -299,6 +299,25 @@ describe('a broken rule is found by its name', () => {
   });
 });
 
+test('a primary without its data may give up beside a replica that has no keys either', () => {
+  const { failure } = run({
+    ...{ id: 'D7', atMs: 1000, options: REPLICA_BREACHES[0].options },
+    breakIt: (world, [a, b, c, replica]) => {
+      for (const other of [a, b, c]) other.stop('killed', world.dice('breach'));
+      a.loseDataFile();
+      world.after(100, () => {
+        for (const slot of [...replica.data.slots()]) {
+          for (const value of [...replica.data.valuesOf(slot)])
+            changeData(replica, { kind: 'remove', slot, value });
+        }
+        a.start();
+      });
+      world.after(12_600, () => patch(a.core, 'hasSteppedDown', false));
+    },
+  });
+  expect(failure?.invariant).not.toBe('D7');
+});
+
 describe('keys in slots that an operator has taken away', () => {
   const shard = {
     nodes: 6,

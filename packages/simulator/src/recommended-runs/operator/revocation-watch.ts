@@ -1,6 +1,7 @@
 // Checks S16 at each event. The model is one bit for each node and revoked login: the node has accepted it, and then refused it.
 // The exemptions `unsaved-revocation` and `lost-revocation` let a node forget.
 
+import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { demand } from '../../join-runs/rules.ts';
 import type { ClusterWorld } from '../../world/cluster-world.ts';
 import { NODES_FILE, type Observer } from '../../world/contract.ts';
@@ -108,7 +109,15 @@ export class RevocationWatch implements Observer {
 
   losingFiles(node: SimulatedNode): void {
     // The file of the users is lost only together with nodes.conf.
-    if (node.disk.read(NODES_FILE) !== null) return;
+    if (node.disk.read(NODES_FILE) === null) this.#forget(node);
+  }
+
+  /** A node that is removed from its cluster gives up that cluster's users, and starts with its flags like a new one. */
+  executed(node: SimulatedNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
+    if (ok && command.kind === 'reset') this.#forget(node);
+  }
+
+  #forget(node: SimulatedNode): void {
     for (const { standings } of this.#revoked) {
       const standing = standings.get(node);
       if (standing === undefined) continue;
