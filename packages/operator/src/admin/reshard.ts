@@ -26,7 +26,7 @@ import {
   slotsInFlight,
   viewsWithAllKeys,
 } from '@slotmesh/slot-migration/internal';
-import { hasSteward, requireNoSteward } from './cluster-record.ts';
+import { hasSteward, newestRecord, requireNoSteward } from './cluster-record.ts';
 import { AdminError, refuse } from './errors.ts';
 import { knowNoCluster, refuseNoCluster } from './no-cluster.ts';
 import { findNode, type NodeName } from './node-names.ts';
@@ -94,7 +94,23 @@ export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<Adm
   const remarks = nodes
     .filter(({ id, primary }) => primary !== null && weights.has(id))
     .map(({ name }) => `${name} is a replica, and has no slots to give up.`);
-  return yield* planOfMoves(run, plan.steps, [...remarks, ...plan.explain()]);
+  const spares = sparesOfAbsent(nodes, weights).map(
+    ({ name }) =>
+      `${name} stays a spare node, because another node is absent. --weight ${name}=1 gives it slots.`,
+  );
+  return yield* planOfMoves(run, plan.steps, [...remarks, ...spares, ...plan.explain()]);
+}
+
+/** While the automation is paused. It needs these nodes afterwards, and a cache without one waits for the absent node. */
+function sparesOfAbsent(
+  nodes: readonly SurveyedNode[],
+  weights: ReadonlyMap<string, number>,
+): SurveyedNode[] {
+  if (newestRecord(nodes) === null || hasSteward(nodes) || nodes.every(isLive)) return [];
+  const hasReplica = (id: string): boolean => nodes.some(({ primary }) => primary === id);
+  return nodes
+    .filter((node) => isLive(node) && node.primary === null && node.slots.count === 0)
+    .filter(({ id }) => !weights.has(id) && !hasReplica(id));
 }
 
 function* readInput(
@@ -104,8 +120,9 @@ function* readInput(
   weights: ReadonlyMap<string, number>,
 ): ClusterTask<RebalanceInput> {
   // Where a steward keeps the shape, a primary without slots is a spare node.
+  const spares = sparesOfAbsent(nodes, weights);
   const primaries = (hasSteward(nodes) ? ownersOf(nodes) : nodes)
-    .filter((node) => isLive(node) && node.primary === null)
+    .filter((node) => isLive(node) && node.primary === null && !spares.includes(node))
     .map(({ id, slots }) => ({ id, slots, weight: weights.get(id) ?? 1 }));
   return { primaries, loads: strategy === 'adaptive' ? yield* readSlotLoads(cluster) : {} };
 }
