@@ -53,6 +53,8 @@ export class LinkScripts {
   /** The scripts that the node has, and those whose text was sent to it. */
   #known: WeakSet<SentScript> = new WeakSet();
   #offered: WeakSet<SentScript> = new WeakSet();
+  /** The digests that were unknown when a request was held back. A later EVAL must not supply them. */
+  readonly #unknown: WeakMap<RoutedRequest, Set<string>> = new WeakMap();
   #addedBytes = 0;
   #decoder: CommandDecoder | undefined;
 
@@ -68,8 +70,9 @@ export class LinkScripts {
     const args = this.#decode(request);
     for (let i = 0; args.next(); i++) {
       if (args.count < 2) continue;
-      if (isWord(args, 0, 'EVALSHA') || isWord(args, 0, 'EVALSHA_RO')) {
-        this.#supply(request, args, i);
+      const digest = digestOf(args);
+      if (digest !== null) {
+        if (!this.#unknown.get(request)?.has(digest)) this.#supply(request, digest, i);
       } else if (hasText(args)) {
         const script = this.#sent.evaluated.add(this.#user, bytesAt(args, 1));
         if (script !== undefined && !this.#known.has(script)) this.#carry(request, script);
@@ -83,7 +86,14 @@ export class LinkScripts {
   remember(request: RoutedRequest): void {
     if (!mayHaveScripts(request)) return;
     const args = this.#decode(request);
-    while (args.next()) if (hasText(args)) this.#sent.evaluated.add(this.#user, bytesAt(args, 1));
+    const { evaluated, loaded } = this.#sent;
+    while (args.next()) {
+      if (hasText(args)) evaluated.add(this.#user, bytesAt(args, 1));
+      const digest = digestOf(args);
+      if (digest === null || loaded.find(this.#user, digest) || evaluated.find(this.#user, digest))
+        continue;
+      this.#unknown.set(request, (this.#unknown.get(request) ?? new Set<string>()).add(digest));
+    }
     args.keep();
     args.shrink();
   }
@@ -127,9 +137,7 @@ export class LinkScripts {
     this.#offered = new WeakSet();
   }
 
-  #supply(request: RoutedRequest, { buffer, starts, ends }: Arguments, index: number): void {
-    if (ends[1] - starts[1] !== DIGEST_LENGTH) return;
-    const digest = latin1(buffer, starts[1], ends[1]).toLowerCase();
+  #supply(request: RoutedRequest, digest: string, index: number): void {
     const loaded = this.#sent.loaded.find(this.#user, digest);
     if (loaded !== undefined) {
       if (this.#known.has(loaded)) return;
@@ -177,6 +185,14 @@ function mayHaveScripts({ command, replyCount }: RoutedRequest): boolean {
 
 function hasText(args: Arguments): boolean {
   return args.count >= 2 && (isWord(args, 0, 'EVAL') || isWord(args, 0, 'EVAL_RO'));
+}
+
+/** Null unless the command runs a script by its digest. */
+function digestOf(args: Arguments): string | null {
+  const { buffer, starts, ends, count } = args;
+  if (count < 2 || ends[1] - starts[1] !== DIGEST_LENGTH) return null;
+  const isByDigest = isWord(args, 0, 'EVALSHA') || isWord(args, 0, 'EVALSHA_RO');
+  return isByDigest ? latin1(buffer, starts[1], ends[1]).toLowerCase() : null;
 }
 
 function bytesAt({ buffer, starts, ends }: Arguments, i: number): Uint8Array {

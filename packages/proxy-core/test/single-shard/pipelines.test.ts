@@ -1,5 +1,6 @@
 // A pipeline that mixes commands with and without keys takes few rounds, and keeps its order while the primary changes.
 
+import { createHash } from 'node:crypto';
 import { ReplyError } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
 import { heard } from '../support/durable-messages.ts';
@@ -130,6 +131,15 @@ describe.each(Object.entries(SCENES))('a manual failover %s', (_name, start) => 
     const counts = Array.from({ length: 100 }, (_, i) => i + 2);
     expect(throughFailover(start(), lines)).toEqual(counts);
   });
+});
+
+it('an EVALSHA does not get the script of a later EVAL, while both wait for their link', () => {
+  const client = durableShard().connect();
+  const script = "return(redis.call('INCR','n'))";
+  const digest = createHash('sha1').update(script).digest('hex');
+  send(client, `EVALSHA ${digest} 0, EVAL ${script} 0, EVALSHA ${digest} 0`);
+  const replies = [0, 1, 2].map(() => shown(client.next()));
+  expect(replies).toEqual([expect.stringMatching(/^-NOSCRIPT/), 1, 2]);
 });
 
 it.each(['FAILOVER', 'crash'])('a scan between writes finds all keys through a %s', (fault) => {
