@@ -68,6 +68,12 @@ it.each([
   ['a fast read at three silent nodes', READ, [silent(A), silent(B), silent(C)], 'repeat'],
 
   ['a script at a silent node', SCRIPT, [silent(A)], 'repeat'],
+  [
+    'the same, and then at a successor that is not known to be durable',
+    SCRIPT,
+    [silent(A), loss(B, { effect: 'unsent', isDurable: false })],
+    'repeat',
+  ],
   ['a script twice at one silent node', SCRIPT, [silent(A), silent(A)], 'repeat'],
   ['a script beside others at two', SCRIPT, [silent(A), silent(B, SHARED)], 'repeatSingly'],
   ['a slow read beside others at two', SLOW, [silent(A), silent(B, SHARED)], 'repeatSingly'],

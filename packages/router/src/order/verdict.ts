@@ -55,19 +55,21 @@ export type Verdict = 'reply' | Repetition | 'drop' | 'failUnknown' | 'failBlame
 
 /** The first row that fits decides. */
 export function verdictOf({ isRead, hazard, isAbandoned, losses }: LostRequestFacts): Verdict {
-  const { effect, suspicion, isDurable } = losses[losses.length - 1];
+  const { effect, suspicion } = losses[losses.length - 1];
   if (effect instanceof Uint8Array) return 'reply';
   if (effect === 'unknown' && !isRead) return 'failUnknown';
   if (isAbandoned) return 'drop';
   if (suspicion === 'proven') return 'failBlamed';
   if (closingsInRow(losses) >= CLOSINGS_MAX) return 'failAtLimit';
+  // The caller may not know yet that a successor is durable too.
+  const isDurable = losses.some((loss) => loss.isDurable);
   // A durable shard replaces a node within seconds, and its nodes are also silent while they wait for each other.
   const allowed = isDurable || hazard === 'slow' ? 1 : 0;
   if (hazard === 'crash' && losses.filter(wasSent).length > allowed) return 'failBlamed';
   const silences = hazard === 'none' ? [] : losses.filter((loss) => loss.suspicion !== 'none');
   if (nodeCountOf(silences) > allowed) {
     const last = silences[silences.length - 1];
-    if (!last.isDurable) return 'failBlamed';
+    if (!isDurable) return 'failBlamed';
     if (last.suspicion === 'shared') return 'repeatSingly';
     return hazard === 'slow' ? 'repeatThere' : 'failBlamed';
   }
