@@ -11,6 +11,7 @@ const MOVED = new ReplyError('MOVED 1 10.0.0.1:7000');
 const IN_DOUBT = new ReplyError(
   'ERR connection to the node lost, the command may have been executed',
 );
+const OVER_BUDGET = new ReplyError('OOM not enough working memory for these watched keys');
 const read = (reply: Reply) => ({ replies: [reply], hasEffect: false });
 const write = (reply: Reply) => ({ replies: [reply], hasEffect: true });
 
@@ -54,6 +55,7 @@ test.each<[string, string, Partial<Execution>[], Reply, string]>([
   ['no random member', 'SRANDMEMBER a', [read('x')], null, 'C2'],
   ['another time to live', 'PTTL a', [read(20)], 21, 'C2'],
   ['whatever a replica says', 'GET a', [{}], 'old', 'stale'],
+  ['a WATCH beyond the budget', 'WATCH a', [read('OK')], OVER_BUDGET, 'refused'],
   ['the results of a transaction', 'MULTI INCR a', [write(2)], [2], 'checked'],
   ['a transaction that is aborted without WATCH', 'MULTI INCR a', [], null, 'C2'],
   ['a refusal inside a transaction', 'MULTI INCR a', [], [MOVED], 'C13'],
