@@ -13,10 +13,12 @@ import { Disruption, errorOf } from '../import/errors.ts';
 import type { Job } from '../import/job.ts';
 import { megabytes } from '../import/preflight.ts';
 import { nameOf } from '../import/servers.ts';
-import type { Task } from '../import/tasks.ts';
+import { sleep, type Task } from '../import/tasks.ts';
 import { type BaseHead, HEAD_BYTES, readBaseHead } from './base-head.ts';
 import type { Scratch } from './ports.ts';
 
+const LIST_AGAIN_MS = 20;
+const WRITE_MS_MAX = 2000;
 const LIMIT_HINT =
   ' during a read of its history. If that repeats, raise its client-output-buffer-limit for normal clients to 1mb or more';
 
@@ -24,6 +26,22 @@ const LIMIT_HINT =
 export function* listFiles({ target }: Job, server: Server): Task<Listing> {
   const [reply] = yield* target.channel.call(server, [LIST_FILES]);
   return JSON.parse(textOf(reply));
+}
+
+/**
+ * The files of a primary reach the present only if they have all its writes. Otherwise they end at its last note, which may be old.
+ * So this waits for the bytes that are on their way. @throws Disruption, ImportError
+ */
+export function* listPresentFiles(job: Job, server: Server): Task<Listing> {
+  const first = yield* listFiles(job, server);
+  const textOfFiles = ({ files }: Listing): string => JSON.stringify(files);
+  let listing = first;
+  for (let waitedMs = 0; waitedMs < WRITE_MS_MAX; waitedMs += LIST_AGAIN_MS) {
+    if (listing.isComplete || textOfFiles(listing) !== textOfFiles(first)) break;
+    yield* sleep(LIST_AGAIN_MS);
+    listing = yield* listFiles(job, server);
+  }
+  return listing;
 }
 
 export interface NodeFilesParts {

@@ -10,7 +10,7 @@ import type { Shard } from '../import/target.ts';
 import type { Task } from '../import/tasks.ts';
 import { share } from './claims.ts';
 import { dataOf, type Found } from './history.ts';
-import { listFiles, NodeFiles } from './node-files.ts';
+import { listFiles, listPresentFiles, NodeFiles } from './node-files.ts';
 import { type Overview, overviewOf, timesText } from './overview.ts';
 import { pointText } from './point.ts';
 import type { Scratch } from './ports.ts';
@@ -80,7 +80,7 @@ export class Reach {
       if (timeMs > 0) clocks.set(id, timeMs);
     }
     for (const server of shards) {
-      const listing = yield* listFiles(job, server);
+      const listing = yield* listPresentFiles(job, server);
       found.set(
         new NodeFiles({ job, scratch, server, listing, slots: server.slots, present }),
         factsOf(server, shards, clocks),

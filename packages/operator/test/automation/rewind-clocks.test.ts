@@ -364,6 +364,28 @@ describe('on good clocks', () => {
     expect(valueAt({ atMs: Date.parse(time) })).toBe('b');
   });
 
+  it('the time since the last write is reached although a later write is on its way to the disk', () => {
+    const { site, write, clock, primary } = store();
+    write('meant');
+    site.servers.advance(3000);
+    const atMs = clock() - 1000;
+    for (const node of site.servers.nodes) {
+      node.disk.intercept = (_, proceed) => site.servers.time.after(300, () => proceed());
+    }
+    const writer = site.servers.connect(primary());
+    let isWritten = false;
+    rewind(site, {
+      until: { atMs },
+      match: 'a',
+      beforeSend([[, second]]) {
+        if (second !== 'HISTORY' || isWritten) return;
+        isWritten = true;
+        writer.send(['SET', 'a', 'later'], () => undefined);
+      },
+    });
+    expect([isWritten, site.ask('GET', 'a')]).toEqual([true, 'meant']);
+  });
+
   it('only the files of that time and the newest ones are read, also after restarts', () => {
     const { site, write, primary } = store();
     const times = range(6).map((i) => {
