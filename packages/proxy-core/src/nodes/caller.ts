@@ -47,7 +47,12 @@ export class SharedCaller extends Caller {
     let i = 0;
     while (i < this.#readLinkCount && taken[i].node !== node) i++;
     if (i === this.#readLinkCount) {
-      taken[this.#readLinkCount++] = this.links.readLinkTo(node, this.#seat, this.#mayBeSlow);
+      taken[this.#readLinkCount++] = this.links.readLinkTo(
+        node,
+        this.#seat,
+        this.#mayBeSlow,
+        request.sinceMs,
+      );
     } else if (!taken[i].isOpen) taken[i] = this.links.linkTo(node, this.#seat, true);
     return taken[i];
   }

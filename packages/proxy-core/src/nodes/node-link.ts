@@ -39,6 +39,7 @@ const READONLY: Uint8Array = encodeCommand(['READONLY']);
 const HALF_CLOSED_MS_MAX = 1_000;
 /** How long the other requests wait for the writes of clients that have gone. */
 const HEAD_START_MS = 50;
+const LATE_MS = 2;
 /** Longer requests are passed on without a copy. */
 const COPIED_BYTES_MAX = 128 * 1024;
 /** A reply with more than this in earlier chunks is passed on in the parts in which it has arrived. */
@@ -137,9 +138,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     return this.waiting > 0;
   }
 
-  /** Whether a further request would wait behind one that is written already. */
-  get owesReply(): boolean {
-    return this.#requests.length > this.#unwrittenCount;
+  /** Whether the node owes a reply, and takes longer than for a plain read. */
+  isLate(nowMs: number): boolean {
+    return this.#requests.length > 0 && nowMs - this.activeMs > LATE_MS;
   }
 
   /** Whether the node owes a reply, and has been silent for a while. */

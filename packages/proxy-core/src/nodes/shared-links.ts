@@ -6,8 +6,8 @@
 // the next silence shows which of them is to blame.
 //
 // A shard with durable writes holds the reply to a write, and with it all later replies of its connection. So each shared link has a twin
-// for the clients that are only reading. A read can be held too, and a reply can be long. So a reader that finds its twin owing a reply
-// takes a spare link, and the readers that are likely to be slow have spare links of their own. The reads of one turn share a link.
+// for the clients that are only reading. A read can be held too, and a reply can be long. So a reader whose twin is late with a reply
+// takes a spare link, and the readers that are likely to be slow have spare links of their own.
 
 import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
 import type { PendingRequest } from '@slotmesh/router/internal';
@@ -44,20 +44,19 @@ export class SharedLinks {
     return this.#linkAt(node, (seat % this.#linksPerNode) + (isReading ? this.#linksPerNode : 0));
   }
 
-  /** For a client whose reads have no link to this node yet. If all links owe a reply, it takes the one that was heard last. */
-  readLinkTo(node: ClusterNode, seat: number, mayBeSlow: boolean): NodeLink {
+  /** For a client whose reads have no link to this node yet. If all links are late, it takes the one that was heard last. */
+  readLinkTo(node: ClusterNode, seat: number, mayBeSlow: boolean, nowMs: number): NodeLink {
     // A spare link can fail or expire, and then the node may refuse a new twin too.
     const twin = this.linkTo(node, seat, true);
+    if (!mayBeSlow && !twin.isLate(nowMs)) return twin;
     let best = mayBeSlow ? null : twin;
     const first = this.#firstSpare + (mayBeSlow ? SPARE_COUNT : 0);
-    for (let index = first; index < first + SPARE_COUNT && best?.owesReply !== false; index++) {
+    for (let index = first; index < first + SPARE_COUNT; index++) {
       const known = this.#byNode.get(node)?.[index];
-      const hasFailed =
-        known?.isOpen === false &&
-        this.#host.time.monotonicMs() - known.activeMs <= SIDE_IDLE_MS_MAX;
-      if (hasFailed) break;
+      if (known?.isOpen === false && nowMs - known.activeMs <= SIDE_IDLE_MS_MAX) break;
       const link = this.#linkAt(node, index);
-      if (best === null || !link.owesReply || link.activeMs > best.activeMs) best = link;
+      if (!link.isLate(nowMs)) return link;
+      if (best === null || link.activeMs > best.activeMs) best = link;
     }
     return best ?? twin;
   }
