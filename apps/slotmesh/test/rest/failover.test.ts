@@ -82,7 +82,7 @@ it('kills of the primary fail and double no request, and a subscriber keeps rece
     isOver = true;
     await Promise.all(callers);
   }
-  expect(errors).toEqual([]);
+  expect(errors, errors[0]).toEqual([]);
   const doubled = LIMIT - (await limiter.getRemaining('user')).remaining - answered;
   expect(doubled).toBe(0);
 }, 600_000);
