@@ -30,7 +30,7 @@ export function* listFiles({ target }: Job, server: Server): Task<Listing> {
 
 /**
  * The files of a primary reach the present only if they have all its writes. Otherwise they end at its last note, which may be old.
- * So this waits for the bytes that are on their way. @throws Disruption, ImportError
+ * So this function waits for the primary's writes in flight. @throws Disruption, ImportError
  */
 export function* listPresentFiles(job: Job, server: Server): Task<Listing> {
   const first = yield* listFiles(job, server);

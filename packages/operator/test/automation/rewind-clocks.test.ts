@@ -364,7 +364,7 @@ describe('on good clocks', () => {
     expect(valueAt({ atMs: Date.parse(time) })).toBe('b');
   });
 
-  it('the time since the last write is reached although a later write is on its way to the disk', () => {
+  it('the time since the last write is reached although a later write is in flight', () => {
     const { site, write, clock, primary } = store();
     write('meant');
     site.servers.advance(3000);
