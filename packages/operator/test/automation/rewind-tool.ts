@@ -1,6 +1,7 @@
 // `slotmesh rewind` against servers in memory.
 
 import { replayData } from '@slotmesh/memory-host/internal';
+import { ByteLog } from '../../src/import/source/byte-log.ts';
 import {
   Rewind,
   type RewindCommand,
@@ -29,7 +30,7 @@ export function rewind(
   },
   dies: (step: string) => boolean = () => false,
 ): RewindResult | null {
-  const files = new Map<string, Uint8Array>();
+  const files = new Map<string, ByteLog>();
   const tool = new ToolProcess(site);
   if (beforeSend) tool.beforeSend = beforeSend;
   tool.onSent = (sent, host) => {
@@ -44,11 +45,15 @@ export function rewind(
     uniqueId: () => `run-${runCount++}`,
     replay: replayData,
     scratch: {
-      append: (name, bytes) =>
-        files.set(name, Buffer.concat([files.get(name) ?? new Uint8Array(), bytes])),
-      sizeOf: (name) => files.get(name)?.length ?? null,
+      append(name, bytes) {
+        if (!files.has(name)) files.set(name, new ByteLog(0));
+        files.get(name)?.append(bytes);
+      },
+      sizeOf: (name) => files.get(name)?.end ?? null,
       read: (name, start, end) =>
-        end > start ? [(files.get(name) as Uint8Array).subarray(start, end)] : [],
+        end > start
+          ? (files.get(name) as ByteLog).pieces(start, end).map(([, bytes]) => bytes)
+          : [],
       remove: (name) => files.delete(name),
     },
   });
