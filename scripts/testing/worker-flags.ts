@@ -10,7 +10,7 @@ export const WORKER_FLAGS: string[] = [
   ...lateOptimization(4),
   // The next file needs the same functions, and no core is free for the collector's helper threads.
   '--no-flush-bytecode',
-  '--no-parallel-scavenge',
+  '--single-threaded-gc',
   // Each full collection walks through all modules that the worker has loaded.
   '--heap-growing-percent=300',
   '--no-memory-reducer',
