@@ -50,10 +50,12 @@ export function rewind(
         files.get(name)?.append(bytes);
       },
       sizeOf: (name) => files.get(name)?.end ?? null,
-      read: (name, start, end) =>
-        end > start
-          ? (files.get(name) as ByteLog).pieces(start, end).map(([, bytes]) => bytes)
-          : [],
+      // One chunk, because the first piece of a log can be shorter than `read` allows.
+      read(name, start, end) {
+        if (end <= start) return [];
+        const pieces = (files.get(name) as ByteLog).pieces(start, end);
+        return [Buffer.concat(pieces.map(([, bytes]) => bytes))];
+      },
       remove: (name) => files.delete(name),
     },
   });
