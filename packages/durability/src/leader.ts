@@ -113,6 +113,15 @@ export class Leader {
     this.#probedMs = nowMs;
     this.#context.push({ kind: 'mark' });
     this.moves.remind(this.record);
+    if (this.proposal === null) this.#askSilentKeepers(this.record);
+  }
+
+  /** A keeper that has missed the last proposal may have promised a term to a candidate that is gone. It would refuse the next one. */
+  #askSilentKeepers(chosen: ShardRecord): void {
+    for (const node of keepersOf(chosen)) {
+      if (!this.#hasAccepted(node, chosen))
+        this.#context.send(node, { kind: 'ask', chosen, term: 0 });
+    }
   }
 
   /** Takes the next step. `chosen` is the newest record that this node knows to be chosen. */

@@ -22,6 +22,20 @@ it('stops leading when a keeper has promised a later term', () => {
   expect([a.machine.role, a.machine.safeOffset]).toEqual(['candidate', -1]);
 });
 
+it('asks a keeper that has missed its last proposal until it answers', () => {
+  const a = leader();
+  const ackAll = () => ['b', 'c'].forEach((node) => void a.ack(node, 0));
+  a.wait(2000, ackAll);
+  expect(a.sent('ask')).toMatchObject([
+    { to: 'c', term: 0 },
+    { to: 'c', term: 0 },
+  ]);
+  a.answer('c');
+  a.effects.length = 0;
+  a.wait(2000, ackAll);
+  expect([a.sent('ask'), a.machine.role]).toEqual([[], 'leader']);
+});
+
 describe('a late member', () => {
   it('is dropped after a fresh answer of a quorum, and awaited until that is chosen', () => {
     const a = leader();
