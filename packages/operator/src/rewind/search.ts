@@ -49,6 +49,9 @@ export type Answer =
   | { readonly kind: 'ambiguous'; readonly choices: readonly Choice[]; readonly isShown: boolean };
 
 const has = ({ fromMs, toMs }: State, atMs: number): boolean => fromMs <= atMs && atMs < toMs;
+/** Writes that came long after their note count from their arrival. But a primary whose clock was behind has written them at that note. */
+const mayHave = ({ noteMs, toMs, isGuess }: State, atMs: number): boolean =>
+  !isGuess && noteMs < atMs && atMs < toMs;
 const sizeOf = ({ fromMs, toMs }: Jump): number => toMs - fromMs;
 const jumpText = ({ fromMs, toMs }: Jump): string =>
   `jumped from ${timeText(fromMs)} to ${timeText(toMs)}`;
@@ -71,7 +74,7 @@ function onePerStretch(positions: readonly Position[]): Position[] {
 export function* search(files: NodeFiles, query: Query): Task<Answer> {
   const { atMs, positions = [], running } = query;
   const notesMs = positions.map(noteMsOf);
-  const [showing, noted, undoing]: Position[][] = [[], [], []];
+  const [showing, unsure, noted, undoing]: Position[][] = [[], [], [], []];
   const timeline = yield* scanHistory(files, {
     timesMs: [atMs, ...notesMs],
     visit(position) {
@@ -82,6 +85,7 @@ export function* search(files: NodeFiles, query: Query): Task<Answer> {
       const isNoted = ending !== 'record' && notesMs.includes(state.noteMs);
       if (isUndo) undoing[0] = position;
       if (isShown) showing.push(position);
+      else if (mayHave(state, atMs)) unsure.push(position);
       if (isNoted) noted.push(position);
       return isUndo || isShown || isNoted;
     },
@@ -111,7 +115,14 @@ export function* search(files: NodeFiles, query: Query): Task<Answer> {
   const meant = isLatest ? [latest] : shown;
   const doubts = meant.flatMap((one) => doubtsAbout(one, jumpsAfter(one), query));
   const others = yield* choicesAt(files, doubts);
-  const choices = distinct([...meant.map((one) => shownChoice(timeline, one)), ...others.choices]);
+  const isApart = (one: Position): boolean =>
+    isEarlier(one) && shown.every(({ jumpCount }) => jumpCount !== one.jumpCount);
+  const fitting = [...meant, ...(isLatest ? [] : onePerStretch(unsure.filter(isApart)))];
+  fitting.sort((a, b) => a.jumpCount - b.jumpCount);
+  const choices = distinct([
+    ...fitting.map((one) => shownChoice(timeline, one)),
+    ...others.choices,
+  ]);
   if (choices.length > 1 || others.isIncomplete)
     return { kind: 'ambiguous', choices, isShown: true };
   return { kind: 'one', choice: choices[0], needsName: meant.length < shown.length, isShown: true };

@@ -503,6 +503,17 @@ it('a correction that an idle primary has noted counts after its failover too', 
   expect(valueAt({ atMs })).toBe('ahead');
 });
 
+it('a time that a primary has shown again just before its failover has both positions', () => {
+  const { site, write, jump, valueAt, primary } = store();
+  write('first');
+  site.servers.advance(6000);
+  jump(-4000);
+  const time = write('second');
+  failOver(site, (primary() + 1) % 3);
+  write('later');
+  expect(choices(site, time).map(valueAt)).toEqual(['first', 'second']);
+});
+
 it('a skipped time stays ambiguous although the replicas know only one of its positions', () => {
   const { site, write, jump, clock, valueAt } = store();
   write('before');
