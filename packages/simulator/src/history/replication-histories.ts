@@ -104,6 +104,14 @@ export class ReplicationHistories implements Observer {
     return chain[chain.length - 1].id;
   }
 
+  /** The roots of the data with which a root history has started, newest first. */
+  earlierRootsOf(root: string): string[] {
+    const data = this.#histories.get(root)?.data ?? null;
+    if (data === null) return [];
+    const earlier = this.rootOf(data);
+    return [earlier, ...this.earlierRootsOf(earlier)];
+  }
+
   /** The history of a position and those that it continues, newest first, each up to the offset where the next one starts. */
   #chain(position: Position): Position[] {
     const chain = [position];

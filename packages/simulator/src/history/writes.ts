@@ -9,6 +9,7 @@ import type {
   SetSlot,
 } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
+import type { ReplicationNotice } from '@slotmesh/replication';
 import { getOrAdd } from '../collections.ts';
 import { hasHappened, isOfSameShard, ownerOf, ownSlots, slotsTaken } from '../tables.ts';
 import type { Change, Observer, Position, SimNode, World } from '../world/contract.ts';
@@ -323,6 +324,15 @@ export class Writes implements Observer {
         break;
       default:
     }
+  }
+
+  /** A new backlog begins a history that continues none. A replica can get it before any write is acknowledged in it. */
+  replicationNoticed(node: SimNode, { kind }: ReplicationNotice): void {
+    if (kind !== 'backlogCreated') return;
+    const { streams } = this.#evidence;
+    const root = streams.rootOf(node.position);
+    const roots = this.#rootsOf(node);
+    if (streams.earlierRootsOf(root).some((earlier) => roots.has(earlier))) roots.add(root);
   }
 
   deleting(node: SimNode, slots: readonly number[] | 'all'): void {
