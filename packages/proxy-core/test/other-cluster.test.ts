@@ -104,6 +104,24 @@ describe('a node of another cluster', () => {
     expect(cluster.call(0, 'DBSIZE')).toBe(0);
   });
 
+  it('gets no command if it knows no address of its own primary', () => {
+    const { cluster, client, scene } = start({ replicas: 1 });
+    const text = (...words: string[]) => String(Buffer.from(cluster.call(0, ...words)));
+    rebuild(cluster, [3, 0]);
+    cluster.advance(3000);
+    wipe(cluster, 3);
+    cluster.advance(3000);
+    expect(text('CLUSTER', 'NODES')).toContain('noaddr');
+    const lineCount = scene.lines.length;
+    expect(text('CONFIG', 'RESETSTAT')).toBe('OK');
+    cluster.advance(3000);
+    expect(shown(client.call('SET', 'b', 'new'))).toMatch(/^-CLUSTERDOWN /);
+    expect(text('INFO', 'commandstats')).not.toContain('cmdstat_set:');
+    expect(scene.lines.slice(lineCount).filter((line) => line.includes('answers again'))).toEqual(
+      [],
+    );
+  });
+
   it('gets no write if it is too slow for the check', () => {
     const { cluster, client } = start({ replicas: 0 });
     rebuild(cluster, [0]);

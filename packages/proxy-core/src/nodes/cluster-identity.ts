@@ -171,7 +171,8 @@ export class ClusterIdentity {
       onOpened,
     });
     const view = viewOf(reply);
-    const members = view.length === 0 ? null : readMemberList(nodes);
+    // The view lacks the slots of a primary whose address the node has lost.
+    const members = Array.isArray(reply) && reply.length > 0 ? readMemberList(nodes) : null;
     // CLUSTER SLOTS omits failed nodes and those without slots, so in a small cluster it may have only new ids.
     const serving = view.flatMap(({ primary, replicas }) =>
       [primary, ...replicas].map(({ id }) => id),
@@ -194,9 +195,9 @@ export class ClusterIdentity {
     const isForeign =
       ids.length > 0 && (!this.#knowsAny(ids) || (members !== null && this.#hasLeft(ids)));
     const answer = { node, peer, reply, nodes, ids, isForeign };
-    this.#judge(answer);
+    this.#judge(answer, view);
     if (ids.length > 0 && !isForeign) {
-      this.#primaryIds = new Set(view.map(({ primary }) => primary.id));
+      if (view.length > 0) this.#primaryIds = new Set(view.map(({ primary }) => primary.id));
       for (const { id, isSelf } of members?.values() ?? [])
         if (isSelf) this.#witnesses.set(id, this.#nowMs);
       if (isError(nodes, 'NOPERM ')) this.#deniedMs = this.#nowMs;
@@ -205,7 +206,7 @@ export class ClusterIdentity {
   }
 
   /** A node that is new or still loading is refused too. It may turn out to be foreign while the connection is open. */
-  #judge({ node, peer, reply, ids, isForeign }: Answer): void {
+  #judge({ node, peer, reply, ids, isForeign }: Answer, view: ClusterView): void {
     const address = addressOf(node);
     const byPeer = this.#answeredMs.get(address) ?? new Map<string, number>();
     this.#answeredMs.set(address, byPeer.set(peer, this.#nowMs));
@@ -213,7 +214,7 @@ export class ClusterIdentity {
       // A node that runs a script tells nothing about itself, and SCRIPT KILL has to reach it.
       if (!isError(reply, 'BUSY ')) this.#refusals.set(address, reply.message);
       else if (this.#refusals.get(address)?.startsWith(NO_CHECK)) this.#refusals.delete(address);
-    } else if (isForeign || (Array.isArray(reply) && reply.length === 0)) {
+    } else if (isForeign || (view.length === 0 && ids.length === 0)) {
       const problem = isForeign ? OTHER_CLUSTER : NO_SLOTS;
       this.#refusals.set(address, problem);
       this.#options.onOutsider(node, problem);
