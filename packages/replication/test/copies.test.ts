@@ -134,14 +134,21 @@ describe('the comparison', () => {
 });
 
 describe('the standing of a primary', () => {
-  const EVENTS = ['synchronized', 'written', 'promoted', 'overruled', 'serving'] as const;
+  const EVENTS = [
+    'synchronized',
+    'written',
+    'promoted',
+    'overruled',
+    'serving',
+    'promised',
+  ] as const;
 
   it.each([
-    ['loaded', 'settled settled elected chosen loaded', true, true],
-    ['elected', 'settled settled elected chosen elected', true, false],
-    ['restored', 'settled settled elected chosen settled+write', true, true],
-    ['chosen', 'settled settled chosen chosen settled+write', false, false],
-    ['settled', 'settled settled settled settled settled', false, false],
+    ['loaded', 'settled settled elected chosen loaded settled', true, true],
+    ['elected', 'settled settled elected chosen elected settled', true, false],
+    ['restored', 'settled settled elected chosen settled+write restored', true, true],
+    ['chosen', 'settled settled chosen chosen settled+write chosen', false, false],
+    ['settled', 'settled settled settled settled settled settled', false, false],
   ] as const)('%s', (standing, next, yieldsToAhead, yieldsToLater) => {
     const steps = EVENTS.map((event) => stepStanding(standing, event));
     expect(steps.map((one) => one.standing + (one.recordsChoice ? '+write' : '')).join(' ')).toBe(

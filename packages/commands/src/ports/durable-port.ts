@@ -40,6 +40,8 @@ export interface DurablePort {
   readonly readableOffset?: number;
   /** A client has read keys that were last written at this offset. Without this method, a read waits like a write. @internal */
   noteRead?(session: Session, offset: number): void;
+  /** The leader has numbered a message, or has said which writes have not run. As after a write, no copy from before may take over. @internal */
+  notePromise?(): void;
   /** At a replica: the stream has a `REPLCONF GETACK`. Returns whether its acknowledgement may wait for the next fsync. @internal */
   noteMark?(args: Arguments): boolean;
   /** It serves no client, and its copy may yet be compared with others, so it must not evict. @internal */

@@ -1,6 +1,6 @@
 // Whether a primary steps down for a replica's copy. No file can prove that it is complete, because a backup looks like a crash. So data
-// from files are in doubt until they have been synchronized or written to. This only decides which copy is served: the node that
-// gives up its copy saves the writes in either case.
+// from files are in doubt until they have been synchronized, written to or vouched for. This only decides which copy is served: the
+// node that gives up its copy saves the writes in either case.
 
 import { orderCopies } from './order.ts';
 import { type CopyPosition, compareCopies } from './position.ts';
@@ -14,8 +14,18 @@ import { type CopyPosition, compareCopies } from './position.ts';
  */
 export type Standing = 'loaded' | 'elected' | 'restored' | 'chosen' | 'settled';
 
-/** `serving`: the node is a primary that answers clients. `overruled`: by a forced failover, or ACCEPT-LOSS. */
-export type StandingEvent = 'synchronized' | 'promoted' | 'serving' | 'written' | 'overruled';
+/**
+ * - `serving`: the node is a primary that answers clients.
+ * - `promised`: without a write, it has said something that holds only for copies that continue its stream.
+ * - `overruled`: by a forced failover, or ACCEPT-LOSS.
+ */
+export type StandingEvent =
+  | 'synchronized'
+  | 'promoted'
+  | 'serving'
+  | 'written'
+  | 'promised'
+  | 'overruled';
 
 const IN_DOUBT = {
   synchronized: 'settled',
@@ -26,8 +36,8 @@ const IN_DOUBT = {
 
 /** Other events change nothing. */
 const NEXT: Record<Standing, Partial<Record<StandingEvent, Standing>>> = {
-  loaded: IN_DOUBT,
-  elected: IN_DOUBT,
+  loaded: { ...IN_DOUBT, promised: 'settled' },
+  elected: { ...IN_DOUBT, promised: 'settled' },
   restored: { ...IN_DOUBT, serving: 'settled' },
   chosen: { synchronized: 'settled', written: 'settled', serving: 'settled' },
   settled: {},

@@ -11,6 +11,8 @@ export interface CopiesPort extends Required<Pick<LocalFacts, 'awaitsOffsetOf' |
   awaitsLoadOf(node: NodeIndex): boolean;
   /** Whether a step-down may be for a better copy. */
   readonly isInDoubt: boolean;
+  /** See `DurablePort.notePromise`. */
+  notePromise(): void;
   /** An operator wants the data of this node, whatever other nodes have. */
   trust(): void;
 }

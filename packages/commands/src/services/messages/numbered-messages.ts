@@ -145,6 +145,7 @@ export class NumberedMessages {
     const head = { number, offset, flags: sharded ? EntryFlag.sharded : 0 };
     run.add(this.#note.write(head, channel, text));
     this.#feed(this.#note, isAlone);
+    this.#server.durableReplies?.notePromise();
     const receivers = pubsub.publish(sharded, channel, text, this.#subscribers);
     // The output of a primary that is down waits only on request.
     for (const session of this.#subscribers.opened) this.#awaitMembers(session);

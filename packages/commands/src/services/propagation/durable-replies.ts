@@ -67,6 +67,11 @@ export class DurableReplies {
     this.#replication.requestAcks(true);
   }
 
+  /** See `DurablePort.notePromise`. A primary that is down releases nothing. */
+  notePromise(): void {
+    if (!this.isDown) this.#port.notePromise?.();
+  }
+
   /** The error for a command on data while the shard is down; otherwise null. */
   refusal(command: Command): string | null {
     return this.isDown && this.showsData(command) ? `CLUSTERDOWN ${this.stallReason}` : null;

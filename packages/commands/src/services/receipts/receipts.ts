@@ -264,6 +264,7 @@ export class Receipts {
       reply.error('CLUSTERDOWN This node does not serve the slot');
       return;
     }
+    if (link !== undefined) this.#parts.durableReplies?.notePromise();
     this.#answer(session, id, link);
   }
 

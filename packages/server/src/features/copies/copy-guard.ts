@@ -182,6 +182,11 @@ export class CopyGuard implements ClusterFeature {
     this.#step('overruled');
   }
 
+  /** While the node withholds its data, a better copy may be about to take over. */
+  notePromise(): void {
+    if (this.isInDoubt && !this.#parts.cluster.core.withholdsData) this.#step('promised');
+  }
+
   #watchData(): void {
     if (this.#standing === 'settled') return;
     const { isLinkUp, position } = this.#parts.server.replication;

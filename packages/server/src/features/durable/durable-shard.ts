@@ -471,6 +471,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     return this.isDown || this.#parts.cluster.core.withholdsData;
   }
 
+  notePromise(): void {
+    this.#parts.cluster.copies?.notePromise();
+  }
+
   get readableOffset(): number {
     return this.reads.readableOffset;
   }
