@@ -130,7 +130,12 @@ function areJustImported(
   if (recent === null || !mayPredateImport(context, claimant)) return false;
   if (recent.outbid.has(claimant)) return false;
   if (isOfSameShard(topology, topology.self, claimant)) return false;
-  return slots.every((slot) => recent.slots.has(slot) && !topology.migratingSlots.has(slot));
+  // A slot may be moving on already. Then only the shard of its target is meant to take it.
+  const movesToClaimant = (slot: number): boolean => {
+    const target = topology.migratingSlots.get(slot);
+    return target !== undefined && isOfSameShard(topology, target, claimant);
+  };
+  return slots.every((slot) => recent.slots.has(slot) && !movesToClaimant(slot));
 }
 
 /** Whether a claim of this member may be older than this node's last import. */
