@@ -7,7 +7,7 @@ import type { Server } from '@slotmesh/server';
 import { getOrAdd } from '../collections.ts';
 import type { SectorFile } from '../disk/sector-file.ts';
 import type { Verdict } from '../invariants/invariant.ts';
-import { isPrimary, owns } from '../tables.ts';
+import { idOfPrimary, isPrimary, owns } from '../tables.ts';
 import type { Change, Observer } from '../world/contract.ts';
 import { collectionOf, keyOf } from '../world/keys.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
@@ -88,8 +88,17 @@ export class Custody implements Observer {
       for (const write of this.#deleted.get(node) ?? []) writes.add(write);
     }
     this.#deleted.delete(node);
-    const slots = [...writes].map(({ key }) => key.slot).filter((slot) => isHome(node, slot));
+    const slots = [...writes].map(({ key }) => key.slot).filter((slot) => this.#isHome(node, slot));
     this.#remains.set(node, { writes, shard: shardOf(node), slots: new Set(slots) });
+  }
+
+  /** Whether the shard of a node owns a slot, or is receiving it. A replica hears of a new slot later than its primary. */
+  #isHome(node: SimulatedNode, slot: number): boolean {
+    if (knowsAsHome(node, slot)) return true;
+    const primary = this.#world.nodes.find(({ id }) => id === idOfPrimary(node));
+    if (primary === undefined) return false;
+    if (primary.isServing) return knowsAsHome(primary, slot);
+    return this.#remains.get(primary)?.slots.has(slot) ?? false;
   }
 
   loaded(node: SimulatedNode): void {
@@ -196,8 +205,7 @@ function shardOf({ topology }: SimulatedNode): string {
   return topology.shardIdOf(topology.self) ?? '';
 }
 
-/** Whether the shard of a node owns a slot, or is receiving it. */
-function isHome(node: SimulatedNode, slot: number): boolean {
+function knowsAsHome(node: SimulatedNode, slot: number): boolean {
   const { topology } = node;
   const primary = isPrimary(node) ? topology.self : topology.primaryOf(topology.self);
   return topology.ownerOf(slot) === primary || node.isArriving(slot);
