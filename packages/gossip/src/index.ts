@@ -43,6 +43,7 @@
  * | gives the slots of a primary that has become a replica to its successor at once (as Valkey does) | they would have no owner until the successor is heard |
  * | BUMPEPOCH leaves room for other primaries with the same config epoch | they take the next epochs, and would win a moved slot back |
  * | follows the epochs of other nodes by at most 2^24 per second | forged epochs could use up all epochs; so it takes 17 years |
+ * | sends an UPDATE about the successor to a node whose gossip still names a failed primary | that node may be cut off from the successor, and would stay down |
  * | answers an outdated vote request with an UPDATE (as Valkey does) | the candidate's primary is dead and cannot tell it |
  * | as the leader of a durable shard, outbids an UPDATE about a node that it does not know | the replicas of a forgotten primary would follow it for ever |
  * | keeps the keys of a primary that lost its last slot until it follows the new owner | the new owner may have the same keys |

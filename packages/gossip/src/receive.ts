@@ -42,6 +42,7 @@ import { noteVoteAgainstUs } from './slots/epoch-renewal.ts';
 import { passSlotsOn, slotsHandedOver } from './slots/former-primary.ts';
 import { correctCandidate, onUpdate, processSlotClaim } from './slots/slot-claim.ts';
 import { noteAcceptsSlots } from './slots/slot-defence.ts';
+import { tellOfSuccessor } from './slots/unheard-successor.ts';
 import type { GossipContext } from './state/context.ts';
 import { isInbound } from './state/link-table.ts';
 import { ProofSupport } from './state/peer-proofs.ts';
@@ -427,6 +428,7 @@ function learn(context: GossipContext, sender: NodeIndex, message: PingMessage):
   if (message.extensions.length > 0) context.noteKnownBy(sender);
   processExtensions(context, sender, message);
   mergeGossip(context, sender, message.gossip);
+  tellOfSuccessor(context, sender, message);
   if (context.reported.size > 0) withdrawReports(context, sender);
   askIfBack(context, sender);
 }

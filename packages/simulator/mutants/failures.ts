@@ -93,6 +93,19 @@ export const FAILURES: readonly Mutant[] = [
     foundBy: ['A15'],
   },
   {
+    name: 'successor-is-not-told',
+    source: 'rule N12',
+    breaks: 'A node that is cut off from the successor of a failed primary stays down.',
+    edits: [
+      {
+        file: 'gossip/src/slots/unheard-successor.ts',
+        find: 'sendUpdate(context, peer, successor);',
+        replace: 'if (peer === NO_NODE) sendUpdate(context, peer, successor);',
+      },
+    ],
+    script: 'successor-behind-a-cut',
+  },
+  {
     name: 'fail-never-cleared',
     source: 'S23, redis#8057',
     breaks: 'A failed primary that is back, and that nobody replaced, stays failed for ever.',

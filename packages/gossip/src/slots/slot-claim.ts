@@ -278,7 +278,7 @@ export function correctCandidate(
   context.notice({ kind: 'candidateCorrected', id: topology.idOf(candidate), ownerId });
 }
 
-function sendUpdate(context: GossipContext, receiver: NodeIndex, owner: NodeIndex): void {
+export function sendUpdate(context: GossipContext, receiver: NodeIndex, owner: NodeIndex): void {
   const { topology } = context;
   const link = topology.outboundLink(receiver);
   if (link === NO_LINK) return;
