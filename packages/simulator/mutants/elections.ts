@@ -310,6 +310,20 @@ export const ELECTIONS: readonly Mutant[] = [
     script: 's11-empty-replica',
   },
   {
+    name: 'foreign-copy-stands',
+    source: 'S10, valkey#885',
+    breaks: 'A replica stands that still has the data of another shard.',
+    edits: [
+      {
+        file: 'failover/src/authority.ts',
+        find: "if (lastMs === null && !holdsAnyOf(candidacy, primary)) return 'dataAge';",
+        replace: 'if (lastMs === null && candidacy.facts.keyCount() > 0) return null;',
+      },
+    ],
+    script: 'history-without-a-write',
+    foundBy: ['C3'],
+  },
+  {
     name: 'hearsay-starts-elections',
     source: 'K3',
     breaks: 'A replica stands because somebody says that its primary, which it hears, has failed.',
