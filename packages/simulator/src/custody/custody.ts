@@ -92,7 +92,7 @@ export class Custody implements Observer {
     this.#remains.set(node, { writes, shard: shardOf(node), slots: new Set(slots) });
   }
 
-  /** Whether the shard of a node owns a slot, or is receiving it. A replica hears of a new slot later than its primary. */
+  /** Whether the node's shard owns or imports the slot. A replica's slot table can lag, so its primary's table counts too. */
   #isHome(node: SimulatedNode, slot: number): boolean {
     if (knowsAsHome(node, slot)) return true;
     const primary = this.#world.nodes.find(({ id }) => id === idOfPrimary(node));
